@@ -21,7 +21,7 @@ package struct LinearizableQueueChecker: Checker {
 
   private enum OpenOperation: Sendable {
     case publish(queue: Int, value: Int32)
-    case dequeue(queue: Int, QueueRecorder.Dequeue, isTake: Bool, at: Instant)
+    case dequeue(queue: Int, QueueRecorder.Dequeue, client: Int32, isTake: Bool, at: Instant)
     case drain(queue: Int, QueueRecorder.Dequeue, client: Int)
     case other
   }
@@ -32,6 +32,8 @@ package struct LinearizableQueueChecker: Checker {
   private var operations = OperationWindow<OpenOperation>()
   /// By client: the drain that it has open, -1 for none.
   private var drains: [Int32]
+  /// By client: whether the broker answered its last get with 404.
+  private var wasRefused: [Bool]
   /// Whether takes of one client that return at the same instant are one ordered batch.
   private let hasBatches: Bool
   /// By session.
@@ -57,6 +59,7 @@ package struct LinearizableQueueChecker: Checker {
       PolledQueue(isJudged: index.lettersReason(queue) == nil, isQuorum: queue.kind == .quorum)
     }
     drains = Array(repeating: -1, count: index.clientBound)
+    wasRefused = Array(repeating: false, count: index.clientBound)
     hasBatches = SystemLabel(header.system).isImported
   }
 
@@ -215,7 +218,7 @@ package struct LinearizableQueueChecker: Checker {
       let group = isBatch ? Int32(QueueEvent.limit + client) : drains[client]
       let dequeue = queues[queue].beginDequeue(
         isTake ? .crashedTake : .crashedHold, operation: operation, drain: group, at: at)
-      open = .dequeue(queue: queue, dequeue, isTake: isTake, at: at)
+      open = .dequeue(queue: queue, dequeue, client: Int32(client), isTake: isTake, at: at)
     case .drain:
       let dequeue = queues[queue].beginDrain(operation: operation, at: at)
       drains[client] = operation
@@ -236,7 +239,7 @@ package struct LinearizableQueueChecker: Checker {
       case .fail: queues[queue].withdraw(value)
       case .info: break
       }
-    case .dequeue(let queue, let dequeue, let isTake, let askedAt):
+    case .dequeue(let queue, let dequeue, let client, let isTake, let askedAt):
       var loan = QueueOperations.final
       if case .ok(.message(let receipt)) = outcome {
         let place = try loans.place(of: receipt.session, adding: SessionLoans())
@@ -248,6 +251,10 @@ package struct LinearizableQueueChecker: Checker {
           }
         }
       }
+      // The first 404 may follow a get that reached the queue. After that, it is known to be down.
+      let isRefused = !isTake && rules >= .effects && outcome == .info(.channelClosed(code: 404))
+      if isRefused, wasRefused[Int(client)] { queues[queue].withdraw(refused: dequeue) }
+      wasRefused[Int(client)] = isRefused
       try queues[queue].end(dequeue, loan: loan, outcome, at: at)
     case .drain(let queue, let drain, let client):
       if drains[client] == drain.operation { drains[client] = -1 }

@@ -162,6 +162,11 @@ struct PolledQueue: Sendable {
     dequeuesInDoubt -= 1
   }
 
+  /// A get cannot have reached the queue, although its outcome is recorded as indeterminate.
+  mutating func withdraw(refused dequeue: QueueRecorder.Dequeue) {
+    if isRecorded { recorder.withdrawDequeue(dequeue) }
+  }
+
   /// A drain ended.
   mutating func endDrain(_ drain: QueueRecorder.Dequeue, _ outcome: Outcome, at: Instant) {
     if case .info = outcome {

@@ -316,7 +316,12 @@ package struct MessageTrails: Sendable {
 }
 
 /// A delivery, by its session and its tag.
-struct DeliveryTag: Hashable, Sendable {
+package struct DeliveryTag: Hashable, Sendable {
   let session: SessionID
   let number: UInt64
+
+  package init(session: SessionID, number: UInt64) {
+    self.session = session
+    self.number = number
+  }
 }

@@ -41,6 +41,8 @@ package protocol ApplicationPool: ClientPool {
   var faultTargets: [QueuePlan] { get }
   /// A program that has not recovered from a failure; nil if all have.
   var pendingRecovery: String? { get }
+  /// Whether a program needs a protocol or a feature that the run lacks.
+  var lacksFeature: Bool { get }
 }
 
 /// What a run is at, for progress lines and for waiting.

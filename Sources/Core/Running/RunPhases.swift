@@ -117,14 +117,25 @@ struct RunPhases: Sendable {
 
   /// Waits for the planned load, or for the tail after the last step if that ends sooner.
   private func awaitLoad() async throws {
-    guard let tail = plan.tail else { return try await clock.sleep(for: plan.load) }
+    guard let tail = plan.tail else { return try await runLoad(for: plan.load) }
     let end = Deadline(after: plan.load, from: clock.now())
-    while !traffic.isScheduleDone, !end.hasPassed(at: clock.now()) {
+    while !traffic.isScheduleDone, !end.hasPassed(at: clock.now()), !shouldEndEarly {
       try await clock.sleep(for: .milliseconds(100))
     }
-    try await clock.sleep(for: min(tail, end.remaining(at: clock.now())))
-    try await awaitConfirms(until: end)
+    try await runLoad(for: min(tail, end.remaining(at: clock.now())))
+    if !shouldEndEarly { try await awaitConfirms(until: end) }
   }
+
+  private func runLoad(for time: Duration) async throws {
+    if application == nil { return try await clock.sleep(for: time) }
+    let end = Deadline(after: time, from: clock.now())
+    while !end.hasPassed(at: clock.now()), !shouldEndEarly {
+      try await clock.sleep(for: min(.milliseconds(100), end.remaining(at: clock.now())))
+    }
+  }
+
+  /// An application that cannot be tested ends the load as soon as no fault is in force.
+  private var shouldEndEarly: Bool { application?.lacksFeature == true && faults.current.isQuiet }
 
   /// Runs the schedule beside the clients; the phase lasts as long as the plan says, a fault that
   /// takes longer (the boot of a node) is waited for in the recovery. Then the faults that are
@@ -150,6 +161,11 @@ struct RunPhases: Sendable {
         traffic.finishSchedule()
       }
       try await awaitLoad()
+      if shouldEndEarly {
+        group.cancelAll()
+        try await group.waitForAll()
+        return try await pool.enter(.recovery)
+      }
       if plan.schedule.hasOptionalSteps { try await awaitRepairAndConfirms() }
       if plan.loadExtension > .zero { try await extendLoad() }
       try await awaitStuckClients()

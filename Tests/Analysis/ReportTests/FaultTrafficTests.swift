@@ -189,4 +189,23 @@ import Testing
     run.require(stage == .skipped ? [] : [FaultTraffic(fault: step.id, name: name, queues: [met])])
     #expect(run.verdict == (isValid ? .valid : .unknown))
   }
+
+  @Test(arguments: [
+    ("restart", "restart", true, true), ("restart", "restart", false, false),
+    ("restart", "reset-clients", true, false), ("kill-program", "kill-program", true, false),
+  ])
+  func aFaultBetweenBurstsNeedsOneOfItsKindWithTraffic(
+    idle: String, busy: String, comparesFlows: Bool, isTested: Bool
+  ) {
+    var timeline = RunTimeline()
+    timeline.effects = comparesFlows ? FaultEffects() : nil
+    var run = RunJudgement(
+      queues: [], schedule: PlannedSchedule(name: "s", steps: []), timeline: timeline)
+    run.traffic = [(idle, 0), (busy, 1)].map { name, publishes in
+      FaultTraffic(
+        fault: FaultID(.init(publishes)), name: name,
+        queues: [QueueTraffic(queue: Self.queue, publishes: publishes, deliveries: 0)])
+    }
+    #expect(run.traffic.map(run.isTested) == [isTested, true])
+  }
 }

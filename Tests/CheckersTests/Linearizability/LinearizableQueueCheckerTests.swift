@@ -149,6 +149,26 @@ import Testing
     #expect(bag?.judgement == expected)
   }
 
+  /// Of five gets that end with 404, only the first can hold a message.
+  @Test(
+    arguments: [(404, 1, Judgement.held), (404, 2, .violated), (541, 2, .held)]
+      as [(UInt16, Int, Judgement)])
+  func aGetFromAQueueThatIsDownHoldsNothing(code: UInt16, missing: Int, expected: Judgement) {
+    var story = Story()
+    for _ in 0..<5 {
+      let refused = story.begin(.get, client: 5, session: 5)
+      story.add(.completed(refused, .info(.channelClosed(code: code))))
+    }
+    let messages = (0..<missing).map { _ in story.publish(4) }
+    let empty = story.begin(.get, client: 5, session: 5)
+    story.add(.completed(empty, .ok(.empty)))
+    for message in messages { story.get(message, client: 5) }
+    let bag = check(story.history).findings.first {
+      $0.guarantee == .linearizableBag && $0.queue == QueueID(1)
+    }
+    #expect(bag?.judgement == expected)
+  }
+
   /// Letters in order: get and ack the message, prove the ack by a later get on its channel, inject
   /// a fault, heal it, wait five minutes, and get the message again.
   @Test(arguments: [

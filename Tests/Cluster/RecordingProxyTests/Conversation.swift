@@ -133,15 +133,16 @@ final class Conversation {
   /// Returns the content as the program gets it.
   @discardableResult
   func deliver(
-    _ content: [UInt8], from queue: String = "q", acks: Bool = true, isRedelivered: Bool = false
+    _ content: [UInt8], from queue: String = "q", acks: Bool = true, isRedelivered: Bool = false,
+    exchange: String = "", key: String = "q"
   ) throws -> [UInt8] {
     deliveryTag += 1
     try broker(
       .basic(
         .deliver(
           DeliverArguments(
-            consumerTag: queue, deliveryTag: deliveryTag, redelivered: isRedelivered, exchange: "",
-            routingKey: "q"))))
+            consumerTag: queue, deliveryTag: deliveryTag, redelivered: isRedelivered,
+            exchange: exchange, routingKey: key))))
     let received = tap.pass(content, isFromClient: false, &run)
     if acks { try client(.basic(.ack(deliveryTag: deliveryTag, multiple: false))) }
     return received

@@ -33,6 +33,7 @@ import Testing
   @Test(
     arguments: [
       (40, false, []), (1, false, ["stalled"]), (10, false, ["unknown-recovery"]), (10, true, []),
+      (1, true, ["unknown-recovery"]),
     ]
       as [(Int, Bool, [String])])
   func aPublisherKeepsPublishingOrExits(count: Int, exits: Bool, expected: [String]) throws {
@@ -83,6 +84,109 @@ import Testing
       for _ in 1..<(second < 6 ? burst : 1) { try talk.publish("more") }
       if second % (second < 6 ? 2 : period) == 0 { try talk.publish("bill", key: "bills") }
       try publish(in: talk)
+    }
+    #expect(findings(of: talk) == expected)
+  }
+
+  /// Beside a busy flow, a second one ends at this second. Faults begin at 6 s and 20 s.
+  @Test(
+    arguments: [(12, ["unknown-recovery"]), (19, ["stalled"]), (5, ["stalled"])]
+      as [(Int, [String])])
+  func aFlowThatEndsWithoutAFaultMayHaveFinished(end: Int, expected: [String]) throws {
+    let talk = try Conversation()
+    try talk.declare("backfill")
+    for second in 1...60 {
+      if second == 6 || second == 20 { try reset(talk) }
+      if second <= end { try talk.publish("row", key: "backfill") }
+      try publish(in: talk)
+    }
+    #expect(findings(of: talk) == expected)
+  }
+
+  /// A subscriber binds two routing keys to a temporary queue.
+  @Test(
+    arguments: [
+      ("binds both", []), ("binds one", ["never-consumed-again"]),
+      ("stops acking", ["never-consumed-again"]),
+    ] as [(String, [String])])
+  func aSubscriberMustGetAndAckEachKeyAgain(behaviour: String, expected: [String]) throws {
+    let talk = try Conversation()
+    for round in 0..<45 {
+      let isAfter = round >= 5
+      let queue = isAfter ? "amq.gen-2" : "amq.gen-1"
+      if round == 5 { try reset(talk) }
+      if round == 0 || round == 5 {
+        try talk.change(.queue(.declare(QueueDeclaration(queue: queue, exclusive: true))))
+        try talk.change(
+          .queue(.bind(QueueBinding(queue: queue, exchange: "amq.topic", routingKey: "#"))))
+        try talk.subscribe(to: queue)
+      }
+      for key in ["order", "user"] {
+        let event = try talk.publish("event", to: "amq.topic", key: key)
+        if isAfter, behaviour == "binds one", key == "order" { continue }
+        let acks = !isAfter || behaviour != "stops acking"
+        try talk.deliver(event, from: queue, acks: acks, exchange: "amq.topic", key: key)
+      }
+      try publish(in: talk)
+    }
+    #expect(findings(of: talk) == expected)
+  }
+
+  /// A worker consumes from `q` and publishes to `out`, until the fault.
+  @Test(arguments: [(false, []), (true, ["stalled"])] as [(Bool, [String])])
+  func aWorkerMayStopOnlyWithItsInput(inputContinues: Bool, expected: [String]) throws {
+    let talk = try Conversation()
+    try talk.declare("out")
+    try talk.connect(asHelper: true)
+    let jobs = try (0..<46).map { try talk.publish("job \($0)") }
+    try talk.confirmAll()
+    try talk.connect()
+    try talk.subscribe()
+    for (round, job) in jobs.enumerated() {
+      if round == 5 {
+        talk.inject("memory-alarm")
+      } else if round < 5 {
+        try talk.publish("result", key: "out")
+        try talk.confirmAll()
+      }
+      if round < 5 || inputContinues { try talk.deliver(job) }
+      talk.wait(1)
+    }
+    #expect(findings(of: talk) == expected)
+  }
+
+  /// The program's own publishes show that the queue is still fed.
+  @Test func theEndOfTheLoadExcusesNoConsumerThatIsFed() throws {
+    let talk = try Conversation()
+    try talk.subscribe()
+    for _ in 0..<5 { try talk.deliver(publish(in: talk)) }
+    try reset(talk)
+    talk.run.hasEndedLoad = true
+    for _ in 0..<40 { try publish(in: talk) }
+    #expect(findings(of: talk) == ["never-consumed-again"])
+  }
+
+  @Test(arguments: [(true, []), (false, ["never-consumed-again"])] as [(Bool, [String])])
+  func aStandbyMustKeepAsking(keepsAsking: Bool, expected: [String]) throws {
+    let talk = try Conversation()
+    try talk.subscribe()
+    for _ in 0..<5 { try talk.deliver(publish(in: talk)) }
+    try reset(talk)
+    for round in 0..<40 {
+      if round == 0 || keepsAsking {
+        try talk.client(
+          .basic(.consume(ConsumeRequest(queue: "q", consumerTag: "q", noAck: false))))
+        let text = "ACCESS_REFUSED - queue 'q' in vhost '/' in exclusive use"
+        try talk.broker(
+          .channel(.close(CloseNotice(replyCode: 403, replyText: text, classID: 60, methodID: 20))))
+        try talk.client(.channel(.closeOk))
+        try talk.client(.channel(.open))
+        try talk.client(.confirm(.select(noWait: true)))
+      }
+      try publish(in: talk)
+      // The active consumer acks.
+      talk.run.topology.queues[0].settledAt = talk.run.now
+      talk.run.programs[0].noteSettlement(.ack, of: QueueID(1), at: talk.run.now, lastFault: nil)
     }
     #expect(findings(of: talk) == expected)
   }
@@ -143,6 +247,37 @@ import Testing
     try talk.reject()
     try talk.deliver(copy)
     #expect(try talk.findings() == expected)
+  }
+
+  /// The copy has another body. It counts only with the same ID, and is followed like any message.
+  @Test(
+    arguments: [("7", true, [:]), ("8", true, ["discarded": 1]), ("7", false, ["broker": 1])]
+      as [(String, Bool, [String: Int])])
+  func aWrappedCopyIsRecognisedByItsID(id: String, arrives: Bool, expected: [String: Int]) throws {
+    let talk = try Conversation()
+    var properties = BasicProperties.persistent
+    properties.messageID = "7"
+    let original = try talk.publish("job", properties)
+    try talk.subscribe()
+    try talk.deliver(original, acks: false)
+    talk.wait(1)
+    properties.messageID = id
+    let copy = try talk.publish("attempt 2 of job", properties)
+    try talk.confirmAll()
+    try talk.reject()
+    if arrives { try talk.deliver(copy) }
+    #expect(try talk.findings() == expected)
+  }
+
+  @Test(arguments: [("q", nil), ("other", 1)] as [(String, Int?)])
+  func aStrayAckExplainsOnlyLossesFromItsChannelsQueues(queue: String, lost: Int?) throws {
+    let talk = try Conversation()
+    try talk.declare("other")
+    try talk.publish("a", key: queue)
+    try talk.confirmAll()
+    try talk.subscribe()
+    try talk.client(.basic(.ack(deliveryTag: 1, multiple: false)))
+    #expect(try talk.findings()["broker"] == lost)
   }
 
   @Test func anUnackedTransientMessageThatVanishesIsLost() throws {

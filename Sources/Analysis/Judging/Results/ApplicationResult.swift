@@ -57,7 +57,7 @@ extension RunJudgement {
   /// Why the run of an application cannot pass, although nothing may have failed.
   var applicationDoubts: [String] {
     guard let application else { return [] }
-    var doubts = traffic.filter { !$0.isMet }.map {
+    var doubts = traffic.filter { !isTested(by: $0) }.map {
       "fault \($0.fault) (\($0.name)) met no traffic of the application"
     }
     // A missing feature is the reason for all else.

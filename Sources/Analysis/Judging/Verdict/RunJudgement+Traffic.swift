@@ -36,7 +36,16 @@ extension RunJudgement {
 
   /// A fault tests an application if it meets its traffic on any queue.
   private func shortcoming(of fault: FaultTraffic, for queue: QueueID) -> String? {
-    application?.summary != nil && fault.isMet ? nil : fault.shortcoming(for: queue)
+    application?.summary != nil && isTested(by: fault) ? nil : fault.shortcoming(for: queue)
+  }
+
+  /// Whether a fault tested the application. One that falls between two bursts still tests its
+  /// recovery, if another of the same kind met traffic. Rules before version 4 compare no flows.
+  package func isTested(by fault: FaultTraffic) -> Bool {
+    if fault.isMet { return true }
+    guard timeline.effects != nil, FaultKind(rawValue: fault.name)?.has(.interruptsProgram) == false
+    else { return false }
+    return traffic.contains { $0.name == fault.name && $0.isMet }
   }
 
   /// Nil if the schedule has no optional fault, or if a verified fault met traffic of some queue.

@@ -56,7 +56,7 @@ struct ApplicationAnswer {
   }
 
   private static func doubt(_ run: RunResult) -> String {
-    let idle = run.judgement.traffic.contains { !$0.isMet }
+    let idle = !run.judgement.traffic.allSatisfy(run.judgement.isTested)
     let finding = run.applicationFindings.first { $0.verdict == .unknown }
     if let finding, !idle || finding.kind.preventsTest {
       let clause = finding.clause(in: run.judgement.application)

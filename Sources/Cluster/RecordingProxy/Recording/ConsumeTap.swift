@@ -20,12 +20,12 @@ struct ConsumeTap {
     var role: ProgramWatch.Role { .consuming(session?.queue) }
   }
 
-  private struct Unacked {
+  private struct Unacked: UnackedDelivery {
     let tag: UInt64
     let session: Recording.Session
     let message: MessageID?
 
-    var key: UnsettledDeliveries.Key { UnsettledDeliveries.Key(session: session.id, tag: tag) }
+    var key: DeliveryTag { DeliveryTag(session: session.id, number: tag) }
   }
 
   var prefetch: UInt16 = 0
@@ -217,9 +217,7 @@ struct ConsumeTap {
   ) {
     if tag > highestTag, kind.isFinal { noteStrayAck(&run) }
     temporaries.settle(tag, multiple: multiple, as: kind, by: program, &run)
-    let settled = unacked.drop { !multiple && $0.tag < tag }.prefix {
-      $0.tag <= tag || (multiple && tag == 0)
-    }.indices
+    let settled = unacked.settled(by: tag, multiple: multiple)
     for delivery in unacked[settled] {
       let (tag, session) = (delivery.tag, delivery.session)
       run.programs[program].deliveries.settle(delivery.key, delivery.message, as: kind, at: run.now)

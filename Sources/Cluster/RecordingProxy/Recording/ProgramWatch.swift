@@ -73,6 +73,7 @@ struct ProgramWatch {
     _ roles: [Role], because cause: String, isCertain: Bool = true, at now: Instant
   ) {
     if roles.isEmpty { return }
+    if isCertain { flows.noteInterruption() }
     if outage?.roles == [.acking], !hasUnackedDelivery { outage = nil }
     var current = outage ?? Outage(since: now, cause: cause)
     let hasConsumed =

@@ -104,6 +104,9 @@ struct Recording {
       programs[index].deliveries.noteFirstFault(at: now)
       if programs[index].hasExited { reach.excuse(finished: index) }
     }
+    if let faults, fault.stage == .began, FaultKind(rawValue: fault.name)?.isRestoring == false {
+      for index in 0..<judged { programs[index].flows.noteFault(at: now, after: faults) }
+    }
     faults = FaultPeriod(first: faults?.first ?? now, last: now)
     reach.observe(fault, programs: judged)
   }

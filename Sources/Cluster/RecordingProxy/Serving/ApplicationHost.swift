@@ -81,14 +81,14 @@ package final class ApplicationHost: ApplicationPool {
           .cascadeFailure(to: done)
         do {
           try await done.futureResult.get()
-        } catch  where proxy.record({ $0.lacksFeature }) {
+        } catch  where lacksFeature {
           return false
         }
       }
     }
     try await commands.launch(
       on: plan.nodes, as: login(to: virtualHosts[0].name), within: plan.deadlines.open)
-    return !queues.isEmpty && !proxy.record { $0.lacksFeature }
+    return !queues.isEmpty && !lacksFeature
   }
 
   /// Connects one of Stoat's own clients to the proxy.
@@ -119,6 +119,8 @@ package final class ApplicationHost: ApplicationPool {
 
   package var pendingRecovery: String? { proxy.record { $0.pendingRecovery } }
 
+  package var lacksFeature: Bool { proxy.record { $0.lacksFeature } }
+
   package func enter(_ phase: Phase) async throws {
     if phase == .setup { return }
     poll()
@@ -140,7 +142,7 @@ package final class ApplicationHost: ApplicationPool {
   private func endCommands() async throws {
     let programs = Array(application.commands.indices)
     var isFinished = true
-    if proxy.record({ $0.lacksFeature }) {
+    if lacksFeature {
       await commands.stopAll()
       return await proxy.close()
     }

@@ -34,7 +34,7 @@ struct Flow {
   /// Bounds what a program with a channel per message can make the proxy remember.
   private static let maxChannels = 1_000
   /// A rate often varies by the first share without any cause, and rarely by the second.
-  private static let rateNoise = (usual: 0.05, largest: 0.15)
+  private static let rateNoise = (common: 0.05, largest: 0.15)
 
   let key: Key
   /// It counts the publishes that arrived, and the deliveries that were acked.
@@ -42,11 +42,17 @@ struct Flow {
   private var channelsBefore: [SessionID: Pace] = [:]
   /// When each channel last worked, from the first fault on.
   private var channelsAfter: [SessionID: Instant] = [:]
+  /// Whether it ran again after a fault, and had ended well before the next one began.
+  private(set) var hasEndedBetweenFaults = false
+  /// Its messages since a failure last interrupted the program; nil if none has.
+  var countSinceInterruption: Int?
 
   init(_ key: Key) { self.key = key }
 
   mutating func add(on channel: SessionID?, at now: Instant, _ faults: FaultPeriod?) {
     pace.add(at: now, faults)
+    hasEndedBetweenFaults = false
+    countSinceInterruption? += 1
     guard let channel else { return }
     if faults != nil {
       if channelsAfter.count >= Self.maxChannels { channelsAfter.removeAll() }
@@ -54,6 +60,12 @@ struct Flow {
     } else if channelsBefore.count < Self.maxChannels {
       channelsBefore[channel, default: Pace()].add(at: now)
     }
+  }
+
+  /// A further fault begins.
+  mutating func noteFault(at now: Instant, after faults: FaultPeriod) {
+    let latest = pace.after(faults)
+    if latest.isSustained, !latest.isSteady(until: now) { hasEndedBetweenFaults = true }
   }
 
   /// Whether it ran steadily until the first fault, and does not now.
@@ -84,7 +96,7 @@ struct Flow {
     let active = channelsAfter.values.count { $0 >= faults.last && now - $0 <= patience }
     let before = pace.before.rate(until: faults.first)
     let drop = before - pace.after(faults).rate(until: now)
-    guard active < steady.count, drop >= max(slowest / 2, before * Self.rateNoise.usual) else {
+    guard active < steady.count, drop >= max(slowest / 2, before * Self.rateNoise.common) else {
       return nil
     }
     return (steady.count, active, drop >= before * Self.rateNoise.largest)

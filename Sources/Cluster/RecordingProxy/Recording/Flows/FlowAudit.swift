@@ -16,9 +16,9 @@ struct FlowAudit {
   private let program: ProgramWatch
   private let faults: FaultPeriod
 
-  /// Nil before the first fault, and for a program that has exited.
+  /// Nil before the first fault.
   init?(_ program: Int, in run: Recording) {
-    guard let faults = run.faults, !run.programs[program].hasExited else { return nil }
+    guard let faults = run.faults else { return nil }
     self.run = run
     self.program = run.programs[program]
     self.faults = faults
@@ -26,11 +26,21 @@ struct FlowAudit {
 
   /// The most serious difference.
   var trouble: ProgramWatch.Trouble? {
+    if program.hasExited { return troubleWithExit }
     let unsettled = program.deliveries.trouble(at: run.now) { run.topology[$0].plan.name }
     let all: [Trouble?] =
       program.flows.errors.map { trouble(with: $0) } + program.flows.flows.map { trouble(with: $0) }
       + [unsettled]
     return all.compactMap(\.self).min { $0.precedes($1) }
+  }
+
+  /// A program that exits right after a failure may have given up, and sent only a last notice.
+  private var troubleWithExit: Trouble? {
+    let steady = program.flows.flows.filter { $0.pace.before.isSteady(until: faults.first) }
+    let counts = steady.compactMap(\.countSinceInterruption)
+    guard let most = counts.max(), most < Pace.minCount else { return nil }
+    let text = "it exited right after a failure; messages since then: \(most)"
+    return Trouble(kind: .unknownRecovery, since: faults.last, text: text)
   }
 
   private func trouble(with errors: ProgramFlows.Errors) -> Trouble? {
@@ -90,6 +100,7 @@ struct FlowAudit {
     if endedWithInput { return nil }
     // One that ran again may have finished, although the program has not exited.
     if flow.pace.after(faults).isSustained { return run.hasEndedLoad ? nil : .unknownRecovery }
+    if flow.hasEndedBetweenFaults { return .unknownRecovery }
     return run.hasEndedLoad ? .unknownRecovery : .stalled
   }
 

@@ -48,6 +48,14 @@ struct ProgramFlows {
     errors[place].pace.add(at: now, faults)
   }
 
+  mutating func noteFault(at now: Instant, after faults: FaultPeriod) {
+    for place in flows.indices { flows[place].noteFault(at: now, after: faults) }
+  }
+
+  mutating func noteInterruption() {
+    for place in flows.indices { flows[place].countSinceInterruption = 0 }
+  }
+
   /// A `basic.get` or a `basic.consume`, whatever its answer.
   mutating func request(from queue: QueueID, at now: Instant) { lastRequests[queue] = now }
 

@@ -4,7 +4,7 @@ import Operations
 /// The unacked deliveries of one channel from queues that are not followed. They count for their
 /// flows once they are acked.
 struct TemporaryDeliveries {
-  private struct Unacked {
+  private struct Unacked: UnackedDelivery {
     let tag: UInt64
     let destinations: [Flow.Destination]
     let subscription: SessionID?
@@ -25,9 +25,7 @@ struct TemporaryDeliveries {
   mutating func settle(
     _ tag: UInt64, multiple: Bool, as kind: SettlementKind, by program: Int, _ run: inout Recording
   ) {
-    let settled = unacked.drop { !multiple && $0.tag < tag }.prefix {
-      $0.tag <= tag || (multiple && tag == 0)
-    }.indices
+    let settled = unacked.settled(by: tag, multiple: multiple)
     for delivery in unacked[settled] where kind == .ack {
       for destination in delivery.destinations {
         run.count(.consuming(from: destination), of: program, on: delivery.subscription)

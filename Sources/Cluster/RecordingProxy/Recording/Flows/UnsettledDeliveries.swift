@@ -5,11 +5,6 @@ import Operations
 
 /// Finds the deliveries that one program holds or rejects for ever, while it acks others.
 struct UnsettledDeliveries {
-  struct Key: Hashable {
-    let session: SessionID
-    let tag: UInt64
-  }
-
   private struct Held {
     let queue: QueueID
     let since: Instant
@@ -24,7 +19,7 @@ struct UnsettledDeliveries {
 
   private static let maxRejected = 10_000
 
-  private var held: [Key: Held] = [:]
+  private var held: [DeliveryTag: Held] = [:]
   private var rejected: [MessageID: Rejections] = [:]
   /// By queue: the receipt of the newest delivery that it has acked.
   private var newestAcked: [QueueID: Instant] = [:]
@@ -32,12 +27,15 @@ struct UnsettledDeliveries {
   /// Whether it kept deliveries for later before any fault, as for a scheduled task.
   private var parksDeliveries = false
 
-  mutating func receive(_ key: Key, from queue: QueueID, isRedelivered: Bool, at now: Instant) {
+  mutating func receive(
+    _ key: DeliveryTag, from queue: QueueID, isRedelivered: Bool, at now: Instant
+  ) {
     held[key] = Held(queue: queue, since: now, isRedelivered: isRedelivered)
   }
 
-  mutating func settle(_ key: Key, _ message: MessageID?, as kind: SettlementKind, at now: Instant)
-  {
+  mutating func settle(
+    _ key: DeliveryTag, _ message: MessageID?, as kind: SettlementKind, at now: Instant
+  ) {
     guard let delivery = held.removeValue(forKey: key) else { return }
     longestHold = max(longestHold, now - delivery.since)
     if kind == .ack {
@@ -56,7 +54,7 @@ struct UnsettledDeliveries {
   }
 
   /// The delivery went back to its queue with its channel.
-  mutating func abandon(_ key: Key) { held[key] = nil }
+  mutating func abandon(_ key: DeliveryTag) { held[key] = nil }
 
   func holdsAny(from queue: QueueID) -> Bool { held.values.contains { $0.queue == queue } }
 

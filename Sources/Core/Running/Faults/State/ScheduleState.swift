@@ -98,6 +98,9 @@ struct ScheduleState: Sendable {
     begun.contains { $0.isInForce && $0.kind.endedBy == .heal && (id ?? $0.id) == $0.id }
   }
 
+  /// Whether every step that has begun is over, and undone.
+  var isQuiet: Bool { begun.allSatisfy { $0.ended != nil && !$0.isInForce } }
+
   /// Whether a step is still taking a node down.
   var isStoppingNode: Bool { begun.contains { $0.kind.endedBy == .start && !$0.hasActed } }
 
