@@ -39,6 +39,24 @@ struct ResendIndex {
     var isAlwaysHolding = true
   }
 
+  /// The redeliveries that have yet to explain a repeated publish.
+  private struct Redeliveries {
+    /// By program: when it lost each first delivery, in order.
+    private var times: [Int: ArraySlice<Instant>] = [:]
+
+    init(_ redeliveries: [MessageTrails.Redelivery]) {
+      for redelivery in redeliveries.sorted(by: { $0.held.upperBound < $1.held.upperBound }) {
+        times[redelivery.program, default: []].append(redelivery.held.upperBound)
+      }
+    }
+
+    mutating func take(of program: Int, before time: Instant) -> Bool {
+      guard let first = times[program]?.first, first <= time else { return false }
+      times[program]?.removeFirst()
+      return true
+    }
+  }
+
   private let history: MessageTrails
   private var latest: [UInt64: Int32] = [:]
   private var repeated: Set<UInt64> = []
@@ -50,9 +68,14 @@ struct ResendIndex {
     for trail in history.trails where trail.wasSent && !trail.isConfirmed {
       tallies[flow(of: trail)] = Tally()
     }
+    var redeliveries = Redeliveries(rules >= .effects ? history.redeliveries : [])
     for (index, trail) in history.trails.enumerated() where trail.wasSent {
       guard var tally = tallies.removeValue(forKey: flow(of: trail)) else { continue }
       tally.publishes += 1
+      // A worker that handles a message again also repeats what it publishes for it.
+      lazy var isRepeatedWork =
+        trail.wasPublishedWhileHolding
+        && redeliveries.take(of: history.program(of: trail.id.client), before: trail.publishedAt)
       for property in Property.allCases {
         guard let key = key(property, of: trail),
           let earlier = latest.updateValue(Int32(index), forKey: key)
@@ -65,6 +88,7 @@ struct ResendIndex {
           }
           continue
         }
+        if isRepeatedWork { continue }
         tally.repeats[property.rawValue] += 1
         repeated.insert(key)
       }

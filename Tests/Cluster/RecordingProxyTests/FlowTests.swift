@@ -280,6 +280,36 @@ import Testing
     #expect(try talk.findings()["broker"] == lost)
   }
 
+  /// A worker's result is not confirmed, and it then sends that body twice.
+  @Test(arguments: [true, false]) func onlyARedeliveryExplainsARepeatedResult(isRedelivered: Bool)
+    throws
+  {
+    let talk = try Conversation()
+    try talk.declare("out")
+    let job = try talk.publish("job")
+    try talk.confirmAll()
+    try talk.subscribe(to: "out")
+    try talk.deliver(talk.publish("started", key: "out"), from: "out")
+    try talk.confirmAll()
+    try talk.subscribe()
+    if isRedelivered { try talk.deliver(job, acks: false) }
+    talk.wait(1)
+    try talk.publish("result", key: "out")
+    talk.loseConnection()
+    try talk.connect()
+    try talk.subscribe()
+    try talk.subscribe(to: "out")
+    try talk.deliver(job, acks: false, isRedelivered: isRedelivered)
+    for _ in 0..<2 {
+      let result = try talk.publish("result", key: "out")
+      try talk.confirmAll()
+      try talk.deliver(result, from: "out")
+    }
+    try talk.client(.basic(.ack(deliveryTag: 1, multiple: false)))
+    talk.wait(60)
+    #expect(try talk.findings()["unknown-outcome"] == (isRedelivered ? nil : 1))
+  }
+
   @Test func anUnackedTransientMessageThatVanishesIsLost() throws {
     let talk = try Conversation(.plain)
     let message = try talk.publish("a", BasicProperties())
