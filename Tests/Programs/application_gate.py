@@ -3,9 +3,10 @@
 
     application_gate.py STOAT RUNS celery,dramatiq,aio-pika,java [OPTION OF STOAT COMPARE...]
 
-All but Java run in the Python of $CLIENTS_PYTHON.
+All but Java run in the Python of $CLIENTS_PYTHON. A run that does not pass keeps its directory.
 """
 
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -21,9 +22,12 @@ def survives(stoat, client, options):
     command = [stoat, "compare", "--quiet", "--scenario", "application", "--queue-types", "quorum"]
     command += ["--start-in-order"] if client in ("celery", "dramatiq") else []
     command += [word for each in PROGRAMS[client] for word in ("--app", each)]
-    with tempfile.TemporaryDirectory() as runs:
-        command += ["--runs-directory", runs, *options]
-        return subprocess.run(command, cwd=ROOT, check=False).returncode == 0
+    runs = tempfile.mkdtemp(prefix="gate-")
+    command += ["--runs-directory", runs, *options]
+    has_passed = subprocess.run(command, cwd=ROOT, check=False).returncode == 0
+    if has_passed:
+        shutil.rmtree(runs)
+    return has_passed
 
 
 def main(stoat, runs, clients, *options):

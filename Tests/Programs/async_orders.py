@@ -18,7 +18,8 @@ async def publish(channel):
             try:
                 await channel.default_exchange.publish(message, "orders", timeout=5)
                 break
-            except (aio_pika.exceptions.AMQPError, OSError, RuntimeError, TimeoutError):
+            except (aio_pika.exceptions.AMQPError, OSError, RuntimeError, TimeoutError) as error:
+                print("resending after", repr(error), flush=True)
                 await asyncio.sleep(0.3)
         await asyncio.sleep(0.04)
 

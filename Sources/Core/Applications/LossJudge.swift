@@ -226,7 +226,7 @@ struct LossJudge {
     } else if !facts.awaitsConfirm {
       add(.lostWithoutConfirms, trail, "was never delivered, and the queue was empty at the end")
     } else if resend == .ambiguous {
-      add(.unknownOutcome, trail, failure + "; bodies repeat, so a resend cannot be seen")
+      add(.unknownOutcome, trail, failure + "; IDs or bodies repeat, so a resend cannot be seen")
     } else if timeLeft < (resends.hasMovedOn(from: trail) ? Self.patience : progressDeadline) {
       add(.unknownOutcome, trail, failure + ", and the program was stopped too soon for a resend")
     } else {

@@ -37,6 +37,7 @@ struct ResendIndex {
     var lastFailure = -1
     var lastConfirmed = Instant.zero
     var isAlwaysHolding = true
+    var hasHeld = false
   }
 
   /// The redeliveries that have yet to explain a repeated publish.
@@ -58,12 +59,14 @@ struct ResendIndex {
   }
 
   private let history: MessageTrails
+  private let rules: RulesVersion
   private var latest: [UInt64: Int32] = [:]
   private var repeated: Set<UInt64> = []
   private var tallies: [UInt64: Tally] = [:]
 
   init(_ history: MessageTrails, rules: RulesVersion) {
     self.history = history
+    self.rules = rules
     // Only a flow with a failure can have a resend.
     for trail in history.trails where trail.wasSent && !trail.isConfirmed {
       tallies[flow(of: trail)] = Tally()
@@ -90,7 +93,11 @@ struct ResendIndex {
         }
         if isRepeatedWork { continue }
         tally.repeats[property.rawValue] += 1
-        repeated.insert(key)
+        // The same ID and body are the same message, as in a request that has timed out.
+        let isRetry =
+          rules >= .effects && property.isIdentifier
+          && history.trails[Int(earlier)].facts?.bodyDigest == trail.facts?.bodyDigest
+        if !isRetry { repeated.insert(key) }
       }
       if trail.isConfirmed {
         tally.lastConfirmed = trail.publishedAt
@@ -98,7 +105,12 @@ struct ResendIndex {
         tally.lastFailure = index
         tally.failures.append(trail.publishedAt)
       }
-      if !trail.wasPublishedWhileHolding { tally.isAlwaysHolding = false }
+      // A worker may publish its own first tasks.
+      if trail.wasPublishedWhileHolding {
+        tally.hasHeld = true
+      } else if tally.hasHeld || rules < .effects {
+        tally.isAlwaysHolding = false
+      }
       tallies[flow(of: trail)] = tally
     }
   }
@@ -154,13 +166,21 @@ struct ResendIndex {
       if isAmbiguous(property, of: trail) {
         mayRecur = mayRecur || recurs
       } else if recurs {
-        return .resent
+        return property == .correlationID && mayBeFollowUp(at: index) ? .ambiguous : .resent
       } else if property != .content {
         // A resend may differ in its content, such as in a timestamp.
         isIdentified = true
       }
     }
     return mayRecur && !isIdentified ? .ambiguous : .notResent
+  }
+
+  /// Whether a later message with its `correlation_id` has another `message_id` and another body.
+  private func mayBeFollowUp(at index: Int) -> Bool {
+    rules >= .effects
+      && [Property.messageID, .body].allSatisfy { property in
+        key(property, of: history.trails[index]).flatMap { latest[$0] } == Int32(index)
+      }
   }
 
   /// Whether the program has had a confirm from the same queue since then.
@@ -170,7 +190,6 @@ struct ResendIndex {
 
   /// Whether the program publishes to this queue only while it holds a delivery.
   func isPartOfHandling(_ trail: MessageTrail) -> Bool {
-    tallies[flow(of: trail)]?.isAlwaysHolding == true
+    trail.wasPublishedWhileHolding && tallies[flow(of: trail)]?.isAlwaysHolding == true
   }
-
 }

@@ -44,7 +44,7 @@ struct ConsumeTap {
   private var remaining: UInt64 = 0
   private var unacked: Deque<Unacked> = []
   /// Of the delivery whose content is passing.
-  private var route = (exchange: "", key: "")
+  private var route = Flow.Route()
   private var temporaries = TemporaryDeliveries()
   private var highestTag: UInt64 = 0
   /// Whether an ack has settled a delivery.
@@ -141,8 +141,7 @@ struct ConsumeTap {
   }
 
   /// `consumer` is nil for the answer to a `basic.get`.
-  mutating func begin(consumer: String?, tag: UInt64, isRedelivered: Bool, route: (String, String))
-  {
+  mutating func begin(consumer: String?, tag: UInt64, isRedelivered: Bool, route: Flow.Route) {
     self.route = route
     highestTag = tag
     let source =
@@ -154,6 +153,7 @@ struct ConsumeTap {
   /// Returns false if no delivery has begun, so that the header is that of a returned message.
   mutating func take(_ header: RawContentHeader, ids: [MessageID], _ run: inout Recording) -> Bool {
     guard let source = current?.source else { return false }
+    if source.session == nil { route.headers = header.headers }
     message = source.session.flatMap { identify(among: ids, from: $0.queue, header, run) }
     remaining = header.bodySize
     take(bodyBytes: 0, &run)
@@ -187,7 +187,8 @@ struct ConsumeTap {
       run.programs[program].noteDelivery(source.role)
     }
     guard let session = source.session else {
-      temporaries.receive(tag, by: route, on: source.subscription)
+      let destinations = route.temporaries(among: run.programs[program].flows.patterns)
+      temporaries.receive(tag, for: destinations, on: source.subscription)
       if source.isAutomatic {
         temporaries.settle(tag, multiple: false, as: .ack, by: program, &run)
       }

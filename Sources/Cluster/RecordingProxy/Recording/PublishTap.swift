@@ -61,11 +61,7 @@ struct PublishTap {
       (route.queues, route.doubt) = ([], "its header has no room for an ID")
     }
     run.programs[program].summary.published += 1
-    if route.isTemporary {
-      for destination in Flow.Destination.temporaries(exchange: exchange, key: key) {
-        run.count(.publishing(to: destination), of: program)
-      }
-    }
+    count(Flow.Route(exchange: exchange, key: key, headers: headers), along: route, &run)
     if exchange.isEmpty { run.programs[program].namedQueues.formUnion(route.queues) }
     var facts = PublishFacts()
     facts.program = UInt8(program)
@@ -103,6 +99,17 @@ struct PublishTap {
     (remaining, digest) = (header.bodySize, Hasher())
     take(body: [], &run)
     return ids
+  }
+
+  /// Counts the flows that need no confirm, which are all but those to a followed queue.
+  private func count(_ published: Flow.Route, along route: Topology.Route, _ run: inout Recording) {
+    if route.isTemporary {
+      for destination in published.temporaries(among: run.programs.flatMap(\.flows.patterns)) {
+        run.count(.publishing(to: destination), of: program)
+      }
+    } else if let destination = published.byKey {
+      run.count(.publishing(to: destination), of: program)
+    }
   }
 
   private mutating func route(

@@ -5,6 +5,11 @@ import Operations
 
 extension Recording {
   func trouble(of program: Int) -> ProgramWatch.Trouble? {
+    let lock = programs[program].flows.lockRefusals
+    if lock.count >= Refusal.minRepeats, now - lock.last < lock.patience {
+      let text = "it keeps asking for an exclusive queue of another connection, as a standby may"
+      return ProgramWatch.Trouble(kind: .unknownRecovery, since: lock.first, text: text)
+    }
     let lastAck = programs.prefix(judged).compactMap(\.handling.lastAck).max() ?? .zero
     let outage = programs[program].trouble(at: now, lastAck: lastAck) { topology[$0].plan.name }
     guard let flow = FlowAudit(program, in: self)?.trouble else { return outage }

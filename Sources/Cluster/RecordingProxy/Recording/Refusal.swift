@@ -24,6 +24,10 @@ extension Recording {
   /// says whether it answers a passive declaration.
   mutating func note(_ notice: CloseNotice, of program: Int, isProbe: Bool = false) {
     guard notice.replyCode >= 400, !notice.isOfExclusiveConsumer else { return }
+    if notice.replyCode == ReplyCode.resourceLocked {
+      note(.closed, of: program, "\(notice.replyCode) \(notice.replyText)")
+      return programs[program].flows.lockRefusals.add(at: now)
+    }
     let method = [notice.classID, notice.methodID]
     let isDeclareOrConsume = [[50, 10], [60, 10], [60, 20], [60, 70]].contains(method)
     let cause = notice.cause

@@ -67,6 +67,10 @@ extension RoutingExchange {
     queues.count > 1 ? Set(queues).sorted() : queues
   }
 
+  package func matches(_ binding: RoutingBinding, key: String, headers: FieldTable?) -> Bool {
+    matches(binding, key, [], headers)
+  }
+
   private func matches(
     _ binding: RoutingBinding, _ key: String, _ additionalKeys: [String], _ headers: FieldTable?
   ) -> Bool {

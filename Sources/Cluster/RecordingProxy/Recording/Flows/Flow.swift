@@ -1,3 +1,4 @@
+import AMQP
 import Environment
 import Operations
 
@@ -8,13 +9,33 @@ struct Flow {
     /// Reply, exclusive and other queues that are not followed, by the exchange that feeds them.
     /// Their names change with each connection.
     case temporary(exchange: String)
-    /// The part of those messages that has one routing key.
-    case binding(exchange: String, key: String)
+    /// The part of an exchange's messages that has one routing key.
+    case routingKey(exchange: String, key: String)
+    /// The part that matches one binding of a temporary queue.
+    case pattern(BindingPattern)
 
-    /// Those that a message for temporary queues counts for. Reply queues have no lasting key.
-    static func temporaries(exchange: String, key: String) -> [Destination] {
-      [.temporary(exchange: exchange)]
-        + (exchange.isEmpty ? [] : [.binding(exchange: exchange, key: key)])
+    /// Whether it is only a part of another flow.
+    var isPart: Bool {
+      switch self {
+      case .queue, .temporary: false
+      case .routingKey, .pattern: true
+      }
+    }
+  }
+
+  /// How a message was published.
+  struct Route {
+    var exchange = ""
+    var key = ""
+    var headers: FieldTable?
+
+    /// Nil for the default exchange: reply queues have no lasting key.
+    var byKey: Destination? { exchange.isEmpty ? nil : .routingKey(exchange: exchange, key: key) }
+
+    /// What a message for temporary queues counts for.
+    func temporaries(among patterns: [BindingPattern]) -> [Destination] {
+      [.temporary(exchange: exchange)] + (byKey.map { [$0] } ?? [])
+        + patterns.filter { $0.matches(self) }.uniqued().map(Destination.pattern)
     }
   }
 
@@ -46,12 +67,15 @@ struct Flow {
   private(set) var hasEndedBetweenFaults = false
   /// Its messages since a failure last interrupted the program; nil if none has.
   var countSinceInterruption: Int?
+  /// Whether the program has unbound it, and has had no message since.
+  var isUnbound = false
 
   init(_ key: Key) { self.key = key }
 
   mutating func add(on channel: SessionID?, at now: Instant, _ faults: FaultPeriod?) {
     pace.add(at: now, faults)
     hasEndedBetweenFaults = false
+    isUnbound = false
     countSinceInterruption? += 1
     guard let channel else { return }
     if faults != nil {

@@ -12,6 +12,9 @@ struct FlowAudit {
   /// A program may back off for so long between two errors.
   private static let errorPause = Duration.seconds(10)
 
+  /// A routing key that was used less often may belong to one order or user.
+  private static let minUsesOfKey = 10
+
   private let run: Recording
   private let program: ProgramWatch
   private let faults: FaultPeriod
@@ -55,8 +58,8 @@ struct FlowAudit {
 
   private func trouble(with flow: Flow) -> Trouble? {
     if case .queue(let queue) = flow.key.destination, !run.topology[queue].exists { return nil }
-    // A publisher may change its routing keys.
-    if case .binding = flow.key.destination, flow.key.isPublishing { return nil }
+    if flow.isUnbound { return nil }
+    if flow.key.destination.isPart, flow.key.isPublishing { return trouble(withPart: flow) }
     guard flow.hasStopped(at: run.now, faults) else { return trouble(withRunning: flow) }
     guard let found = flow.key.isPublishing ? judge(publishing: flow) : judge(consuming: flow)
     else { return nil }
@@ -66,6 +69,16 @@ struct FlowAudit {
       kind: kind, since: max(flow.pace.last, faults.last),
       text: "\(words(for: flow)), and stopped at \(flow.pace.last.inSeconds)",
       cause: isOfQueue || kind == .unknownRecovery ? nil : .staleQueue)
+  }
+
+  /// Only a publisher with a fixed set of routing keys is expected to use each of them again.
+  private func trouble(withPart flow: Flow) -> Trouble? {
+    guard case .routingKey = flow.key.destination, !program.flows.changesRoutingKeys,
+      !run.hasEndedLoad, flow.pace.before.count >= Self.minUsesOfKey,
+      flow.pace.before.isSteady(until: faults.first), flow.pace.after(faults).count == 0,
+      !endedWithInput(flow)
+    else { return nil }
+    return Trouble(kind: .unknownRecovery, since: faults.last, text: words(for: flow))
   }
 
   private func trouble(withRunning flow: Flow) -> Trouble? {
@@ -83,25 +96,73 @@ struct FlowAudit {
       let text = "it subscribed again at \(since.inSeconds), and has acked nothing since"
       return Trouble(kind: .unknownRecovery, since: since, text: text)
     }
-    // A consumer's rate follows its input.
-    let setsItsRate = program.flows.flows.allSatisfy(\.key.isPublishing) && !run.hasEndedLoad
-    guard setsItsRate, flow.hasSlowed(at: run.now, faults) else { return nil }
+    guard flow.hasSlowed(at: run.now, faults), !run.hasEndedLoad, !followsInput(flow) else {
+      return nil
+    }
     return Trouble(kind: .unknownRecovery, since: faults.last, text: words(for: flow))
   }
 
-  /// Nil if it has nothing to publish.
-  private func judge(publishing flow: Flow) -> ApplicationFinding.Kind? {
-    // A worker publishes only while it gets messages. Its input is judged by itself.
-    let endedWithInput = program.flows.flows.contains { input in
+  /// Whether a flow has slowed only because it gets less to do.
+  private func followsInput(_ flow: Flow) -> Bool {
+    if flow.key.isPublishing {
+      return program.flows.flows.contains {
+        !$0.key.isPublishing && $0.hasSlowed(at: run.now, faults)
+      }
+    }
+    func rate(of key: Flow.Key) -> Double {
+      run.programs.compactMap { $0.flows[key]?.pace.after(faults).rate(until: run.now) }.reduce(
+        0, +)
+    }
+    guard case .queue = flow.key.destination else { return true }
+    return rate(of: flow.key) * 2 >= rate(of: .publishing(to: flow.key.destination))
+  }
+
+  /// The consuming flows that stopped together with a publishing flow of the same program.
+  private func inputs(of flow: Flow, in program: ProgramWatch) -> [Flow] {
+    program.flows.flows.filter { input in
       !input.key.isPublishing && input.hasStopped(at: run.now, faults)
         && input.pace.last - flow.pace.last < flow.pace.before.patience
         && flow.pace.last - input.pace.last < flow.pace.before.patience
     }
-    if endedWithInput { return nil }
+  }
+
+  /// A worker publishes only while it gets messages, and its input is judged by itself. That needs
+  /// a first cause: the flows of a cycle cannot excuse each other.
+  private func endedWithInput(_ flow: Flow) -> Bool {
+    var pending = inputs(of: flow, in: program).map(\.key.destination)
+    var seen: Set<Flow.Destination> = []
+    while let destination = pending.popLast() {
+      guard seen.insert(destination).inserted else { continue }
+      let sources = run.programs.compactMap { source in
+        source.flows[.publishing(to: destination)].map {
+          source.hasExited || !$0.hasStopped(at: run.now, faults) ? [] : inputs(of: $0, in: source)
+        }
+      }
+      if sources.isEmpty || sources.contains(where: \.isEmpty) { return true }
+      pending += sources.joined().map(\.key.destination)
+    }
+    return false
+  }
+
+  /// Nil if it has nothing to publish.
+  private func judge(publishing flow: Flow) -> ApplicationFinding.Kind? {
+    if endedWithInput(flow) { return nil }
+    // In a cycle through several queues, any of its programs may have dropped the work.
+    if inputs(of: flow, in: program).contains(where: { $0.key.destination != flow.key.destination })
+    {
+      return .unknownRecovery
+    }
     // One that ran again may have finished, although the program has not exited.
     if flow.pace.after(faults).isSustained { return run.hasEndedLoad ? nil : .unknownRecovery }
-    if flow.hasEndedBetweenFaults { return .unknownRecovery }
+    if flow.hasEndedBetweenFaults || isToRetryQueue(flow) { return .unknownRecovery }
     return run.hasEndedLoad ? .unknownRecovery : .stalled
+  }
+
+  /// A program needs a retry queue only while its work fails.
+  private func isToRetryQueue(_ flow: Flow) -> Bool {
+    guard case .queue(let queue) = flow.key.destination else { return false }
+    return run.topology[queue].deadLetterExchange != nil && !run.topology[queue].hasConsumer
+      && program.isConsumer
   }
 
   /// Nil if there is nothing to consume, or if it is a standby.
@@ -118,7 +179,7 @@ struct FlowAudit {
       if isFed {
         return program.flows.hasLostTemporaryQueue ? .neverConsumedAgain : .unknownRecovery
       }
-      if case .binding = flow.key.destination { return nil }
+      if flow.key.destination.isPart { return nil }
       let hasFinished = !sources.isEmpty && (sources.allSatisfy(\.1) || run.hasEndedLoad)
       return hasFinished ? nil : .unknownRecovery
     }
@@ -135,8 +196,9 @@ struct FlowAudit {
       switch flow.key.destination {
       case .queue(let queue): run.topology[queue].plan.name
       case .temporary(exchange: ""): "reply queues"
-      case .binding(let exchange, let key):
-        "temporary queues of the exchange \"\(exchange)\" with the routing key \"\(key)\""
+      case .routingKey(let exchange, let key):
+        "the exchange \"\(exchange)\" with the routing key \"\(key)\""
+      case .pattern(let pattern): "the exchange \"\(pattern.exchange)\" with \(pattern.words)"
       case .temporary(let exchange): "temporary queues of the exchange \"\(exchange)\""
       }
     return "it \(flow.key.isPublishing ? "published to" : "consumed from") \(destination) at "

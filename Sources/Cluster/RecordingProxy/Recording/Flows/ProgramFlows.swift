@@ -14,6 +14,7 @@ struct ProgramFlows {
   }
 
   private static let maxFlows = 1_000
+  private static let maxPatterns = 50
   /// A standby asks for its queue at least this often.
   private static let pollInterval = Duration.seconds(10)
 
@@ -22,6 +23,12 @@ struct ProgramFlows {
   private(set) var errors: [Errors] = []
   /// Whether a subscription to a temporary queue has ended in a way that the program could see.
   private(set) var hasLostTemporaryQueue = false
+  /// Those that it has ever bound.
+  private(set) var patterns: [BindingPattern] = []
+  /// Whether it has published with a routing key that it had not used before the first fault.
+  private(set) var changesRoutingKeys = false
+  /// The answers that another connection has an exclusive queue.
+  var lockRefusals = Pace()
   private var places: [Flow.Key: Int] = [:]
   private var subscriptions: [QueueID: Int] = [:]
   private var lastRequests: [QueueID: Instant] = [:]
@@ -32,12 +39,33 @@ struct ProgramFlows {
     _ key: Flow.Key, on channel: SessionID? = nil, at now: Instant, _ faults: FaultPeriod?
   ) {
     // Routing keys may never repeat, and must leave room for the other flows.
-    let limit = if case .binding = key.destination { Self.maxFlows / 2 } else { Self.maxFlows }
-    if places[key] == nil, flows.count < limit {
-      places[key] = flows.count
-      flows.append(Flow(key))
+    if let place = places[key] { return flows[place].add(on: channel, at: now, faults) }
+    let isByKey = if case .routingKey = key.destination { true } else { false }
+    if isByKey, key.isPublishing, faults != nil { changesRoutingKeys = true }
+    guard flows.count < (isByKey ? Self.maxFlows / 2 : Self.maxFlows) else { return }
+    places[key] = flows.count
+    flows.append(Flow(key))
+    flows[flows.count - 1].add(on: channel, at: now, faults)
+  }
+
+  mutating func bind(_ pattern: BindingPattern) {
+    if patterns.count < Self.maxPatterns, !patterns.contains(pattern) { patterns.append(pattern) }
+  }
+
+  /// The program no longer wants these messages. `pattern` is nil if `key` identifies the binding.
+  mutating func unbind(_ pattern: BindingPattern?, key: String, from exchange: String) {
+    for place in flows.indices where !flows[place].key.isPublishing {
+      let isAffected =
+        switch flows[place].key.destination {
+        case .queue: false
+        case .temporary(let own): own == exchange
+        case .pattern(let own): own == pattern
+        case .routingKey(let own, let ownKey):
+          pattern?.matches(Flow.Route(exchange: own, key: ownKey))
+            ?? (own == exchange && ownKey == key)
+        }
+      if isAffected { flows[place].isUnbound = true }
     }
-    if let place = places[key] { flows[place].add(on: channel, at: now, faults) }
   }
 
   mutating func add(_ notice: CloseNotice, text: String, at now: Instant, _ faults: FaultPeriod?) {

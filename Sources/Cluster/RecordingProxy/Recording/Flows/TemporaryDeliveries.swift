@@ -15,10 +15,9 @@ struct TemporaryDeliveries {
   private var unacked: Deque<Unacked> = []
 
   mutating func receive(
-    _ tag: UInt64, by route: (exchange: String, key: String), on subscription: SessionID?
+    _ tag: UInt64, for destinations: [Flow.Destination], on subscription: SessionID?
   ) {
     if unacked.count == Self.maxUnacked { unacked.removeFirst() }
-    let destinations = Flow.Destination.temporaries(exchange: route.exchange, key: route.key)
     unacked.append(Unacked(tag: tag, destinations: destinations, subscription: subscription))
   }
 
