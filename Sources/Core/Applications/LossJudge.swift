@@ -22,6 +22,8 @@ struct LossJudge {
   private let resends: ResendIndex
   /// Nil before rules 4.
   private var copies: RetryCopies?
+  /// Few runs need it.
+  private lazy var resendsElsewhere = ResendsElsewhere(history)
   /// The rejected messages that a copy has replaced.
   private(set) var retriedByCopy = 0
   private let progressDeadline: Duration
@@ -214,6 +216,12 @@ struct LossJudge {
       ? trail.publishedAt + Self.patience >= stoppedAt : facts.awaitsConfirm
     if wasOpen, isExcused {
       add(.notFollowed, trail, "was in flight when Stoat stopped the program")
+    } else if plan.criteria.rules >= .effects, resend == .notResent, facts.awaitsConfirm,
+      resendsElsewhere.contains(resendOf: trail)
+    {
+      return
+    } else if plan.criteria.rules >= .effects, mayHaveSkippedWork(causing: trail) {
+      add(.unknownOutcome, trail, failure + ", and a redelivery was acked without a new publish")
     } else if followsDeadLetters, !trail.wasSeen, takeRedelivery(causing: trail) {
       // If the worker's next ack took effect, that may have been for the cause of this publish.
       if trail.nextAcked.map({ history.trails[Int($0)].secondReceiver != nil }) != false {
@@ -240,6 +248,18 @@ struct LossJudge {
   private func stop(of program: Int, after time: Instant) -> Instant {
     history.record.terminations.first { $0.program == program && $0.at + Self.reordering >= time }?
       .at ?? history.stoppedAt
+  }
+
+  /// A worker that remembers its messages may skip a redelivery whose result it has failed to send.
+  private func mayHaveSkippedWork(causing trail: MessageTrail) -> Bool {
+    guard !trail.wasSeen, trail.facts?.awaitsConfirm == true, resends.isPartOfHandling(trail)
+    else { return false }
+    let program = history.program(of: trail.id.client)
+    // A worker begins with its oldest delivery.
+    let oldest = history.redeliveries.lazy.filter {
+      $0.program == program && $0.held.contains(trail.publishedAt)
+    }.min { $0.held.lowerBound < $1.held.lowerBound }
+    return oldest.map { history.trails[$0.position].wasAckedWithoutPublish } == true
   }
 
   /// A worker that handles a message again also repeats what it publishes for it. Each redelivery

@@ -51,6 +51,8 @@ struct MessageTrail: Sendable {
   var isReturned = false
   /// Whether its publisher held an unacked delivery when it was published.
   var wasPublishedWhileHolding = false
+  /// Whether its last consumer published nothing between the delivery and the ack.
+  var wasAckedWithoutPublish = false
   /// If so, the position of the message that it acked next, before it lost its deliveries.
   var nextAcked: Int32?
   /// Version 1 of the record has this in place of `later`.

@@ -18,6 +18,7 @@ package struct MessageTrails: Sendable {
   /// A delivery that a program had to handle again, and the time for which it held the first one.
   struct Redelivery {
     let program: Int
+    let position: Int
     let held: ClosedRange<Instant>
   }
 
@@ -76,6 +77,8 @@ package struct MessageTrails: Sendable {
   private var holdings: [Int]
   /// By owner: the positions of what it has published while holding, since its last ack.
   private var awaitingAck: [[Int]]
+  /// By owner.
+  private var lastPublishes: [Instant]
   private var receipts: UInt32 = 0
   /// The sessions that subscribe with automatic acks.
   private var automatic:
@@ -88,6 +91,7 @@ package struct MessageTrails: Sendable {
     self.record = record
     holdings = Array(repeating: 0, count: record.helper + 1)
     awaitingAck = holdings.map { _ in [] }
+    lastPublishes = holdings.map { _ in .zero }
   }
 
   func program(of client: ClientID) -> Int {
@@ -205,6 +209,7 @@ package struct MessageTrails: Sendable {
       var trail = MessageTrail(id: id, publishedAt: at, first: MessageTrail.Visit(queue: queue))
       trail.wasPublishedWhileHolding = holdings[owner] > 0
       if holdings[owner] > 0 { awaitingAck[owner].append(trails.count) }
+      lastPublishes[owner] = at
       trails.append(trail)
     case .drain: purgedAt[queue] = at
     case .consume, .get:
@@ -256,7 +261,7 @@ package struct MessageTrails: Sendable {
     if visit.isKept, let earlier = visit.consumer {
       let end = visit.state == .acked ? visit.settledAt : sessions[visit.session]?.lostAt ?? at
       let held = visit.deliveredAt...max(visit.deliveredAt, end)
-      redeliveries.append(Redelivery(program: Int(earlier), held: held))
+      redeliveries.append(Redelivery(program: Int(earlier), position: position, held: held))
     }
     if visit.state == .discarded { visit.deliveries = 0 }
     if owner != record.drain {
@@ -289,6 +294,8 @@ package struct MessageTrails: Sendable {
       for publish in exchange(&awaitingAck[owner], with: []) {
         trails[publish].nextAcked = Int32(position)
       }
+      trails[position].wasAckedWithoutPublish =
+        owner != record.drain && lastPublishes[owner] < visit.deliveredAt
       if !visit.isAcked { visit.isDrained = owner == record.drain }
       visit.state = .acked
       visit.isAcked = true

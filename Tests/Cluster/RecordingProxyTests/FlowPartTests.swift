@@ -145,4 +145,41 @@ import Testing
     }
     #expect(talk.recoveryFindings() == [expected])
   }
+
+  /// After the fault, it copies one of so many messages to another queue before it acks them.
+  @Test(arguments: [(1, ["unknown-recovery"]), (4, [])] as [(Int, [String])])
+  func aConsumerMustNotPassOnAllItsWork(period: Int, expected: [String]) throws {
+    let talk = try Conversation()
+    try talk.declare("errors")
+    for second in 0..<45 {
+      if second == 5 { try talk.reset() }
+      if second == 0 || second == 5 { try talk.subscribe() }
+      if second >= 5, second % period == 0 { try talk.publish("failed", key: "errors") }
+      try talk.deliver(talk.publishOrder())
+    }
+    #expect(talk.recoveryFindings() == expected)
+  }
+
+  /// It works only between two faults, and afterwards another program gets the messages or none.
+  @Test(arguments: [(true, []), (false, ["unknown-recovery"])] as [(Bool, [String])])
+  func aWorkerMayBecomeAStandby(isReplaced: Bool, expected: [String]) throws {
+    let talk = try Conversation()
+    try talk.reset()
+    try talk.subscribe()
+    try talk.deliver(talk.publishOrder())
+    try talk.reset()
+    try talk.subscribe()
+    talk.wait(40)
+    let lastAck = isReplaced ? talk.run.now : .zero
+    let trouble = talk.run.programs[0].trouble(at: talk.run.now, lastAck: lastAck) { _ in "q" }
+    #expect([trouble?.kind.rawValue].compactMap(\.self) == expected)
+  }
+
+  @Test func aBurstAtTheBeginningHidesNoLowerRate() {
+    var pace = Pace()
+    for _ in 0..<50 { pace.add(at: .zero) }
+    for second in 1...10 { pace.add(at: .zero + .seconds(second)) }
+    let end = Instant.zero + .seconds(11)
+    #expect(pace.rate(until: end) > 5 && pace.settledRate(until: end) == 1)
+  }
 }

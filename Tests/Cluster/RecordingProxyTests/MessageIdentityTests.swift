@@ -188,4 +188,47 @@ import Testing
     talk.wait(60)
     #expect(try talk.findings()["never-resent"] == (holdsLater ? nil : 1))
   }
+
+  /// The message fails on `q`, and one with its ID then arrives in `other`.
+  @Test(
+    arguments: [("order", false, nil), ("notice", false, 1), ("order", true, 1)]
+      as [(String, Bool, Int?)])
+  func aResendMayGoToAnotherQueue(body: String, alwaysSendsBoth: Bool, lost: Int?) throws {
+    let talk = try busyConversation()
+    try talk.declare("other")
+    try talk.subscribe(to: "other")
+    talk.wait(1)
+    for number in 0..<(alwaysSendsBoth ? 20 : 0) {
+      let twin = try talk.publish("other \(number)", key: "other", properties(id: "o\(number)"))
+      try talk.deliver(twin, from: "other")
+    }
+    try talk.confirmAll()
+    try talk.publish("order", properties(id: "1"))
+    talk.loseConnection()
+    try talk.connect()
+    try talk.subscribe(to: "other")
+    let next = try talk.publish(body, key: "other", properties(id: "1"))
+    try talk.confirmAll()
+    try talk.deliver(next, from: "other")
+    talk.wait(60)
+    #expect(try talk.findings()["never-resent"] == lost)
+  }
+
+  @Test(arguments: [true, false]) func aSkippedRedeliveryRepeatsNoResult(isSkipped: Bool) throws {
+    let talk = try Conversation()
+    try talk.declare("out")
+    let job = try talk.publish("job")
+    try talk.confirmAll()
+    try talk.subscribe()
+    try talk.deliver(job, acks: false)
+    try talk.publish("result 1", key: "out")
+    talk.loseConnection()
+    try talk.connect()
+    for queue in ["q", "out"] { try talk.subscribe(to: queue) }
+    try talk.deliver(job, acks: false, isRedelivered: true)
+    if !isSkipped { try talk.deliver(talk.publish("result 2", key: "out"), from: "out") }
+    try talk.confirmAll()
+    try talk.client(.basic(.ack(deliveryTag: 1, multiple: false)))
+    #expect(try talk.findings()["unknown-outcome"] == (isSkipped ? 1 : nil))
+  }
 }

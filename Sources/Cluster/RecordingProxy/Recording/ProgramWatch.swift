@@ -151,6 +151,7 @@ struct ProgramWatch {
     {
       return Trouble(kind: .refused, since: refusal.since, text: refusal.text)
     }
+    if let outage, isStandby(after: outage), lastAck > outage.since { return nil }
     if let outage, outage.roles != [.acking] || connections == 0 {
       return trouble(after: outage)
     }
@@ -173,6 +174,15 @@ struct ProgramWatch {
     return Trouble(
       kind: .stalled, since: lastProgress,
       text: "it had waited for a confirm since \(lastProgress.inSeconds)")
+  }
+
+  /// Whether it is a worker that has subscribed again, and has had nothing to handle since.
+  private func isStandby(after outage: Outage) -> Bool {
+    guard let lastDelivery = handling.lastDelivery, let lastArrival else { return false }
+    return connections > 0 && connectedAt ?? .zero > outage.since && lastDelivery <= outage.since
+      && lastArrival <= outage.since && lastArrival - lastDelivery < .seconds(1)
+      && outage.roles.contains(.acking)
+      && outage.roles.allSatisfy { [.acking, .publishing].contains($0) }
   }
 
   private func trouble(after outage: Outage) -> Trouble {

@@ -102,10 +102,11 @@ struct Flow {
       && (!pace.after(faults).isSustained || isSilent)
   }
 
-  /// Whether it has less than a tenth of its steady rate.
+  /// Whether it has less than a tenth of its steady rate, or half if it consumes.
   func hasSlowed(at now: Instant, _ faults: FaultPeriod) -> Bool {
     pace.before.isSteady(until: faults.first)
-      && pace.after(faults).rate(until: now) * 10 < pace.before.rate(until: faults.first)
+      && pace.after(faults).rate(until: now) * (key.isPublishing ? 10 : 2)
+        < pace.before.rate(until: faults.first)
   }
 
   /// How many channels worked steadily before the faults, and how many do now; nil unless the
@@ -119,7 +120,7 @@ struct Flow {
     else { return nil }
     let active = channelsAfter.values.count { $0 >= faults.last && now - $0 <= patience }
     let before = pace.before.rate(until: faults.first)
-    let drop = before - pace.after(faults).rate(until: now)
+    let drop = before - pace.after(faults).settledRate(until: now)
     guard active < steady.count, drop >= max(slowest / 2, before * Self.rateNoise.common) else {
       return nil
     }

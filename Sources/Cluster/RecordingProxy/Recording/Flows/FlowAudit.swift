@@ -96,10 +96,28 @@ struct FlowAudit {
       let text = "it subscribed again at \(since.inSeconds), and has acked nothing since"
       return Trouble(kind: .unknownRecovery, since: since, text: text)
     }
+    if let input = divertedInput(of: flow) {
+      let text = "\(words(for: flow)), which is most of what it gets: \(words(for: input))"
+      return Trouble(kind: .unknownRecovery, since: faults.last, text: text)
+    }
     guard flow.hasSlowed(at: run.now, faults), !run.hasEndedLoad, !followsInput(flow) else {
       return nil
     }
     return Trouble(kind: .unknownRecovery, since: faults.last, text: words(for: flow))
+  }
+
+  /// The input that a program used to finish and now passes on, as to a retry or an error queue.
+  private func divertedInput(of flow: Flow) -> Flow? {
+    let after = flow.pace.after(faults)
+    guard flow.key.isPublishing, case .queue = flow.key.destination, after.isSteady(until: run.now)
+    else { return nil }
+    return program.flows.flows.first { input in
+      guard !input.key.isPublishing, case .queue = input.key.destination else { return false }
+      let later = input.pace.after(faults)
+      return input.pace.before.isSteady(until: faults.first) && later.isSustained
+        && flow.pace.before.count * 10 < input.pace.before.count
+        && after.count * 10 >= later.count * 9 && after.count * 9 <= later.count * 10
+    }
   }
 
   /// Whether a flow has slowed only because it gets less to do.

@@ -8,7 +8,11 @@ struct Pace {
   /// A shorter pause does not mean that work has stopped.
   private static let minPatience = Duration.seconds(4)
 
+  /// A program may catch up with its work for so long.
+  private static let catchUp = Duration.seconds(1)
+
   private(set) var count = 0
+  private var earlyCount = 0
   private(set) var first = Instant.zero
   private(set) var last = Instant.zero
   private var longestGap = Duration.zero
@@ -17,6 +21,7 @@ struct Pace {
     if count == 0 { first = now } else { longestGap = max(longestGap, now - last) }
     last = now
     count += 1
+    if now - first < Self.catchUp { earlyCount = count }
   }
 
   /// Whether it was more than a few events or one burst.
@@ -38,6 +43,12 @@ struct Pace {
   /// Events per second from the first one on.
   func rate(until end: Instant) -> Double {
     count == 0 ? 0 : Double(count) / max(1, (end - first) / .seconds(1))
+  }
+
+  /// The rate without a burst at the beginning.
+  func settledRate(until end: Instant) -> Double {
+    let time = (end - first - Self.catchUp) / .seconds(1)
+    return time < 1 ? rate(until: end) : min(rate(until: end), Double(count - earlyCount) / time)
   }
 }
 
