@@ -136,10 +136,21 @@ import Testing
       }
       try talk.publishOrder()
       // The active consumer acks.
-      talk.run.topology.queues[0].settledAt = talk.run.now
+      talk.run.count(.consuming(from: .queue(QueueID(0))), of: 2)
       talk.run.programs[0].noteSettlement(.ack, of: QueueID(1), at: talk.run.now, lastFault: nil)
     }
     #expect(talk.recoveryFindings() == expected)
+  }
+
+  @Test func aConsumerThatRejectsEverythingIsNoStandby() throws {
+    let talk = try Conversation()
+    for round in 0..<45 {
+      if round == 5 { try talk.reset() }
+      if round == 0 || round == 5 { try talk.subscribe() }
+      try talk.deliver(talk.publishOrder(), acks: round < 10)
+      if round >= 10 { try talk.reject() }
+    }
+    #expect(FlowAudit(0, in: talk.run)?.trouble?.kind == .unknownRecovery)
   }
 
   @Test(arguments: [true, false]) func repliesMustArriveAgain(arrive: Bool) throws {

@@ -206,7 +206,10 @@ struct FlowAudit {
       !program.deliveries.holdsAny(from: queue)
     else { return .neverConsumedAgain }
     // A subscriber that gets nothing may be the broker's fault.
-    return run.topology[queue].settledAt > since + Self.transit ? nil : .unknownRecovery
+    let isReplaced = run.programs.contains {
+      $0.flows[flow.key]?.pace.last ?? .zero > since + Self.transit
+    }
+    return isReplaced ? nil : .unknownRecovery
   }
 
   private func words(for flow: Flow) -> String {
