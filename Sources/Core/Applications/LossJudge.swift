@@ -34,8 +34,7 @@ struct LossJudge {
   private var exposures: [MessageTrails.Exposure]
   /// By queue: the last delivery of any message that has been judged so far.
   private var lastSurvivals: [QueueID: Instant] = [:]
-  /// Those that have not yet explained a publish, by the end of their first delivery.
-  private var redeliveries: ArraySlice<MessageTrails.Redelivery>
+  private var repeatedWork: RepeatedWork
 
   init(_ history: MessageTrails, plan: TestPlan, labels: @escaping ApplicationLosses.LabelReader) {
     self.history = history
@@ -43,7 +42,7 @@ struct LossJudge {
     self.labels = labels
     findings = history.record.findings
     exposures = history.exposures
-    redeliveries = history.redeliveries.sorted { $0.held.upperBound < $1.held.upperBound }[...]
+    repeatedWork = RepeatedWork(history)
     resends = ResendIndex(history, rules: plan.criteria.rules)
     if plan.criteria.rules >= .effects { copies = RetryCopies(history) }
     walk = DeadLetterWalk(history, plan: plan)
@@ -214,15 +213,18 @@ struct LossJudge {
     let isExcused =
       stoppedAt == history.stoppedAt
       ? trail.publishedAt + Self.patience >= stoppedAt : facts.awaitsConfirm
+    let isOfWorker = !trail.wasSeen && resends.isPartOfHandling(trail)
     if wasOpen, isExcused {
       add(.notFollowed, trail, "was in flight when Stoat stopped the program")
     } else if plan.criteria.rules >= .effects, resend == .notResent, facts.awaitsConfirm,
       resendsElsewhere.contains(resendOf: trail)
     {
       return
-    } else if plan.criteria.rules >= .effects, mayHaveSkippedWork(causing: trail) {
+    } else if plan.criteria.rules >= .effects, isOfWorker, facts.awaitsConfirm,
+      repeatedWork.mayHaveSkipped(causing: trail)
+    {
       add(.unknownOutcome, trail, failure + ", and a redelivery was acked without a new publish")
-    } else if followsDeadLetters, !trail.wasSeen, takeRedelivery(causing: trail) {
+    } else if followsDeadLetters, isOfWorker, repeatedWork.takeRedelivery(causing: trail) {
       // If the worker's next ack took effect, that may have been for the cause of this publish.
       if trail.nextAcked.map({ history.trails[Int($0)].secondReceiver != nil }) != false {
         add(.notFollowed, trail, "was sent while handling a message that was then redelivered")
@@ -248,33 +250,6 @@ struct LossJudge {
   private func stop(of program: Int, after time: Instant) -> Instant {
     history.record.terminations.first { $0.program == program && $0.at + Self.reordering >= time }?
       .at ?? history.stoppedAt
-  }
-
-  /// A worker that remembers its messages may skip a redelivery whose result it has failed to send.
-  private func mayHaveSkippedWork(causing trail: MessageTrail) -> Bool {
-    guard !trail.wasSeen, trail.facts?.awaitsConfirm == true, resends.isPartOfHandling(trail)
-    else { return false }
-    let program = history.program(of: trail.id.client)
-    // A worker begins with its oldest delivery.
-    let oldest = history.redeliveries.lazy.filter {
-      $0.program == program && $0.held.contains(trail.publishedAt)
-    }.min { $0.held.lowerBound < $1.held.lowerBound }
-    return oldest.map { history.trails[$0.position].wasAckedWithoutPublish } == true
-  }
-
-  /// A worker that handles a message again also repeats what it publishes for it. Each redelivery
-  /// explains one publish.
-  private mutating func takeRedelivery(causing trail: MessageTrail) -> Bool {
-    guard resends.isPartOfHandling(trail) else { return false }
-    redeliveries = redeliveries.drop { $0.held.upperBound < trail.publishedAt }
-    let program = history.program(of: trail.id.client)
-    let index = redeliveries.prefix(10_000).firstIndex {
-      $0.program == program && $0.held.contains(trail.publishedAt)
-    }
-    guard let index else { return false }
-    redeliveries.swapAt(redeliveries.startIndex, index)
-    redeliveries.removeFirst()
-    return true
   }
 
   private mutating func judgeConfirmed(

@@ -115,28 +115,6 @@ struct RunPhases: Sendable {
     }
   }
 
-  /// Waits for the planned load, or for the tail after the last step if that ends sooner.
-  private func awaitLoad() async throws {
-    guard let tail = plan.tail else { return try await runLoad(for: plan.load) }
-    let end = Deadline(after: plan.load, from: clock.now())
-    while !traffic.isScheduleDone, !end.hasPassed(at: clock.now()), !shouldEndEarly {
-      try await clock.sleep(for: .milliseconds(100))
-    }
-    try await runLoad(for: min(tail, end.remaining(at: clock.now())))
-    if !shouldEndEarly { try await awaitConfirms(until: end) }
-  }
-
-  private func runLoad(for time: Duration) async throws {
-    if application == nil { return try await clock.sleep(for: time) }
-    let end = Deadline(after: time, from: clock.now())
-    while !end.hasPassed(at: clock.now()), !shouldEndEarly {
-      try await clock.sleep(for: min(.milliseconds(100), end.remaining(at: clock.now())))
-    }
-  }
-
-  /// An application that cannot be tested ends the load as soon as no fault is in force.
-  private var shouldEndEarly: Bool { application?.lacksFeature == true && faults.current.isQuiet }
-
   /// Runs the schedule beside the clients; the phase lasts as long as the plan says, a fault that
   /// takes longer (the boot of a node) is waited for in the recovery. Then the faults that are
   /// still in force are undone; returns a warning for each that cannot be.
@@ -160,13 +138,16 @@ struct RunPhases: Sendable {
         await injector.run(plan.schedule)
         traffic.finishSchedule()
       }
-      try await awaitLoad()
-      if shouldEndEarly {
+      let planned = PlannedLoad(
+        plan: plan, pool: pool, application: application, clients: clients, faults: faults,
+        traffic: traffic, clock: clock)
+      try await planned.awaitLoad()
+      if planned.shouldEndEarly {
         group.cancelAll()
         try await group.waitForAll()
         return try await pool.enter(.recovery)
       }
-      if plan.schedule.hasOptionalSteps { try await awaitRepairAndConfirms() }
+      if plan.schedule.hasOptionalSteps { try await planned.awaitRepairAndConfirms() }
       if plan.loadExtension > .zero { try await extendLoad() }
       try await awaitStuckClients()
       try await pool.enter(.recovery)
@@ -193,27 +174,6 @@ struct RunPhases: Sendable {
     if mode == .ignore { return !plan.schedule.hasOptionalSteps }
     // No node pauses if it was suspended, or if the partition healed after it had lost one peer.
     return mode == .pauseMinority
-  }
-
-  /// Keeps the clients running until the cluster is repaired and every queue with publishers has
-  /// the minimum of confirms. What is missing at a deadline shows in the verdict.
-  private func awaitRepairAndConfirms() async throws {
-    let repaired = Deadline(after: plan.cluster.bootDeadline, from: clock.now())
-    while !traffic.isScheduleDone, !repaired.hasPassed(at: clock.now()) {
-      try await clock.sleep(for: RunExecutor.pollInterval)
-    }
-    try await awaitConfirms(
-      until: Deadline(after: LivenessPlan(plan).progressDeadline, from: clock.now()))
-  }
-
-  private func awaitConfirms(until deadline: Deadline) async throws {
-    let published = clients.filter { $0.role == .publisher }.map { Int($0.queue.rawValue) }
-    let minimum = plan.criteria.minimumConfirmed
-    while !deadline.hasPassed(at: clock.now()) {
-      let queues = try await pool.snapshot().progress.queues
-      if published.allSatisfy({ queues[$0].confirmed >= minimum }) { return }
-      try await clock.sleep(for: RunExecutor.pollInterval)
-    }
   }
 
   /// Keeps the clients running until restarted nodes have served traffic, so that recovery time is
