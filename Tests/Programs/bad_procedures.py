@@ -132,7 +132,7 @@ def stayed_classic(runs):
 
 
 CASES = {
-    "retry": (forget_retry_queue, ["--inject", "none"], lost_retries),
+    "retry": (forget_retry_queue, ["--inject", "none", "--retry-queues", "retry"], lost_retries),
     "no-ack": (without_acks, ["--inject", "kill@refill-1", "--backlog", "3000"], lost_only_with_the_kill),
     "shovel": (keep_shovel, ["--inject", "none"], stayed_classic),
     "branch": (

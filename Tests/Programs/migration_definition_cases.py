@@ -1,7 +1,9 @@
 """Situations in which imported policies and bindings differ from what the clients rely on."""
 
+from functools import partial
+
 import pika
-from migration_clients import EXCHANGE
+from migration_clients import EXCHANGE, Flow
 from migration_limit_cases import begin
 from migration_operator import BLUE_GREEN, IN_PLACE
 
@@ -57,7 +59,34 @@ def late_old_binding(operator):
     assert {binding["routing_key"] for binding in operator.new.api(path)} == {"orders", "late"}
 
 
+def selected_queue(route, operator):
+    """One queue is converted, while ignored ones come and go. Any other new queue still stops it."""
+    app = operator.begin(route)
+    for name in ("orders", "mail", "log.1"):
+        app.add_queue(name)
+    # The pattern also matches the names of holding queues.
+    operator.export("--queue", "orders", "--ignore-queues", "log\\.")
+    with app.channel() as channel:
+        channel.queue_delete("log.1")
+        for name in ("log.2", "late"):
+            channel.queue_declare(name, durable=True)
+        channel.basic_publish("", "log.2", b"line")
+    run = operator.migrate()
+    run.expect_stop("late")
+    assert not run.says(r"queue log\.")
+    with app.channel() as channel:
+        channel.queue_delete("late")
+    for name in ("orders", "mail"):
+        app.send(Flow(name), 100)
+    operator.migrate().expect_success()
+    left = {"log.2": "classic"} if route == IN_PLACE else {}
+    operator.expect_types({"orders": "quorum", "mail": "classic"} | left)
+    app.expect_no_loss()
+
+
 CASES = {
+    "selected-queue-in-place": partial(selected_queue, IN_PLACE),
+    "selected-queue-blue-green": partial(selected_queue, BLUE_GREEN),
     "used-new-cluster": used_new_cluster,
     "captured-queue": captured_queue,
     "binding-arguments": binding_arguments,

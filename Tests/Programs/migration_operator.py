@@ -136,14 +136,14 @@ class Operator(contextlib.ExitStack):
     def clusters(self):
         return [cluster for cluster in (self.old, self.new) if cluster]
 
-    def export(self):
+    def export(self, *options):
         """Exports the definitions and generates a script from them."""
         self.procedure = self.directory / f"procedure-{len(self.runs)}"
         export = self.procedure.with_suffix(".json")
         export.write_text(json.dumps(self.old.api("definitions"), indent=1))
         command = [self.stoat, "rehearse", "--dry-run", "--definitions", export]
         command += ["--route", self.route, "--target-version", self.target]
-        command += ["--nodes", str(len(self.old.nodes)), "--output", self.procedure]
+        command += ["--nodes", str(len(self.old.nodes)), "--output", self.procedure, *options]
         result = subprocess.run(command, capture_output=True, text=True, check=False, timeout=300)
         assert result.returncode == 0, f"stoat refused the export: {result.stderr.strip()}"
         listed = self.run("--list").expect_success().output

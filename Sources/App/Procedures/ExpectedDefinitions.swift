@@ -27,6 +27,7 @@ struct ExpectedDefinitions {
     // In place, the script moves the bindings that it finds.
     if route == .blueGreen { add("bindings", Self.lastingBindings(of: topology)) }
     add("converted", topology.proposal.queues.map { Self.conversion(of: $0, in: topology) })
+    add("ignored_queues", topology.ignoredPatterns.map(JSONValue.string))
     add("hidden_keys", hiddenKeys.sorted().map(JSONValue.string))
   }
 

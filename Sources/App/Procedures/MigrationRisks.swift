@@ -20,6 +20,9 @@ struct MigrationRisks {
           + "their node loses messages that are not persistent",
         durable.filter { $0.isClassic && !$0.moves })
     }
+    add(
+      "The script treats every queue that matches one of these patterns as temporary. It neither "
+        + "moves nor protects their messages", names: topology.ignoredPatterns)
     if !isInPlace {
       add("The messages of streams are not carried over", durable.filter { $0.type == .stream })
     }

@@ -72,7 +72,7 @@ struct QueueBatch {
   /// Only expiry and length limits dead-letter while the consumers are stopped.
   private static func sourcesFirst(_ queues: [Queue]) -> [Queue] {
     var sources: [String: [Int]] = [:]
-    for (index, queue) in queues.enumerated() where queue.isRetryQueue || queue.hasLengthLimit {
+    for (index, queue) in queues.enumerated() where queue.expiresIntoQueue || queue.hasLengthLimit {
       for target in queue.deadLetterTargets { sources[target, default: []].append(index) }
     }
     var (seen, ordered) = (Set<Int>(), [Queue]())

@@ -8,6 +8,14 @@ package struct RehearsalInput: Sendable {
   package var targetVersion: String?
   package var route = "in-place"
   package var inject: [String] = []
+  /// The queues and the groups of the survey that are converted; if both are empty, all.
+  package var queues: [String] = []
+  package var groups: [String] = []
+  package var ignoredQueues: [String] = []
+  /// Patterns of the queues with a TTL that have no consumers.
+  package var retryQueues: [String] = []
+  /// No run begins after it.
+  package var budget: Duration?
   /// A script to run in place of the generated one.
   package var script: String?
   /// The most durable queues that the test cluster gets.

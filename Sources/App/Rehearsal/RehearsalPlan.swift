@@ -13,9 +13,6 @@ import Systems
 
 /// A procedure for the user's export, and the clusters, clients and runs that rehearse it.
 package struct RehearsalPlan: Sendable {
-  /// Bounds the routes through exchanges, so that each gets a message every few seconds.
-  private static let mostRoutes = 400
-
   /// For the whole export: what the user gets.
   package let procedure: Procedure
   /// For the export as the test cluster has it.
@@ -26,8 +23,7 @@ package struct RehearsalPlan: Sendable {
   /// Each run but the first has one.
   package let injections: [Injection]
   let input: RehearsalInput
-  /// The text of the user's own script.
-  let script: String?
+  let script: EditedScript?
   let old: RunSpec
   /// Nil for a migration in place.
   let new: RunSpec?
@@ -43,13 +39,21 @@ package struct RehearsalPlan: Sendable {
     let files = try InstallationFiles(input.plan.brokerConfiguration.choice(scenario: nil))
     let versions = try await RehearsalVersions(
       input, route: route, files: files, isDryRun: isDryRun, notices: notices)
-    let whole = try Self.topology(of: files, versions, notices: notices)
+    let selection = try QueueChoice(
+      input,
+      in: files.inventory(named: nil, fallback: versions.source, target: versions.target)?.survey
+    ).selection
+    let whole = try Self.topology(of: files, selection, versions, notices: notices)
+    guard input.retryQueues.isEmpty || whole.queues.contains(where: \.isRetryQueue) else {
+      throw CommandFailure.usage(
+        "--retry-queues matches no queue that has a TTL and dead-letters to another queue")
+    }
+    notices.warn([whole.retryQueueAdvice].compactMap(\.self))
     (self.input, self.whole) = (input, whole)
-    script = try input.script.map { try Paths.text(of: $0) }
     let limit = input.plan.applications.isEmpty ? input.sample : .max
     export = TestExport(whole, limit: limit, release: versions.source)
     topology = try Self.topology(
-      of: files.replacingDefinitions(with: export.text), versions, notices: nil)
+      of: files.replacingDefinitions(with: export.text), selection, versions, notices: nil)
     flow = MessageFlow(topology)
     var plan = try Self.testPlan(input, on: versions.sourceSystem, notices: notices)
     let federation = topology.links.contains { $0.kind != .shovel } ? ["rabbitmq_federation"] : []
@@ -58,6 +62,8 @@ package struct RehearsalPlan: Sendable {
     let nodes = plan.cluster.nodes
     procedure = try Procedure(whole, route: route, nodes: nodes, stops: versions.stops)
     tested = try Procedure(topology, route: route, nodes: nodes, stops: versions.stops)
+    let generated = procedure
+    script = try input.script.map { try EditedScript(at: $0, replacing: generated) }
     injections = try Injection.list(input.inject, in: tested)
     var (first, second) = (
       RunSpec(plan: plan, system: versions.sourceSystem.spec),
@@ -79,21 +85,23 @@ package struct RehearsalPlan: Sendable {
     try checkRange("--sample", input.sample, 1...500)
     try checkRange("--rate", input.rate, 1...2_000)
     try checkRange("--backlog", input.backlog, 0...5_000)
+    if input.budget == .zero { throw CommandFailure.usage("--budget must be longer than 0s") }
     if let script = input.script { try Paths.requireExisting(script) }
   }
 
   private static func topology(
-    of files: InstallationFiles, _ versions: RehearsalVersions, notices: Notices?
+    of files: InstallationFiles, _ selection: QueueSelection, _ versions: RehearsalVersions,
+    notices: Notices?
   ) throws -> MigrationTopology {
     let inventory = try files.inventory(
-      named: nil, fallback: versions.source, target: versions.target)
+      named: nil, fallback: versions.source, target: versions.target, selection: selection)
     notices?.warn(inventory?.warnings ?? [])
     guard let topology = inventory.flatMap(MigrationTopology.init) else {
       throw CommandFailure.usage(
         notices == nil
           ? "no queue of the sample can become a quorum queue; raise --sample"
-          : "no queue can become a quorum queue on \(versions.target); "
-            + "stoat assess --dry-run says why"
+          : "no \(selection.converted == nil ? "" : "selected ")queue can become a quorum "
+            + "queue on \(versions.target); stoat assess --dry-run says why"
       )
     }
     guard !topology.isOfUnnamedVhost else {
@@ -133,7 +141,7 @@ package struct RehearsalPlan: Sendable {
         directory: directory + "/apps", recorder: recorder)
     }
     let load = GeneratedClients.Load(
-      routes: flow.routes(limit: Self.mostRoutes), consumed: flow.consumed, rate: input.rate,
+      routes: flow.routes, consumed: flow.consumed, rate: input.rate,
       backlog: input.backlog, redeclares: tested.conversionRelease.has(.relaxedRedeclaration))
     return GeneratedClients(load, in: flow, on: clusters, recorder: recorder)
   }
@@ -141,17 +149,25 @@ package struct RehearsalPlan: Sendable {
   /// How the rehearsal differs from the migration itself.
   var notes: [String] {
     var notes = export.notes
-    if script != nil {
-      notes.insert("It ran your own script, which the steps below may not describe.", at: 0)
+    if let script {
+      notes.insert(script.note, at: 0)
     } else if tested.script.withoutDigest != procedure.script.withoutDigest {
       notes.append("The script that ran, tested/migrate.sh, was derived from that reduced export.")
+    }
+    if old.plan.application == nil, !flow.explodingRoutes.isEmpty {
+      notes.append(
+        "Clients did not use these routes, because retry queues multiply their messages: "
+          + flow.explodingRoutes.map(\.name).abridged + ".")
+    }
+    if let advice = whole.retryQueueAdvice {
+      notes.append(advice + ".")
     }
     let cluster = old.plan.cluster
     let clients =
       old.plan.application != nil
       ? "The clients were your programs."
       : "Clients published \(input.rate) messages per second on "
-        + "\(flow.routes(limit: Self.mostRoutes).count) routes, and kept \(input.backlog) in each "
+        + "\(flow.routes.count) routes, and kept \(input.backlog) in each "
         + "queue; a larger backlog makes the pauses longer. They rejected no message, and gave "
         + "none a TTL of its own."
     return notes + [

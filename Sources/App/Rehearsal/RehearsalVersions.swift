@@ -47,8 +47,12 @@ struct RehearsalVersions {
       stops.append(release)
       systems.append(system)
     }
-    if isDryRun { return }
-    if let missing = ([sourceSystem] + systems).compactMap(\.missingBroker).first { throw missing }
+    let missing = ([sourceSystem] + systems).compactMap(\.missingBroker)
+    if isDryRun {
+      notices.warn(missing.map(\.message).uniqued())
+      return
+    }
+    if let first = missing.first { throw first }
     for system in systems {
       let home = try system.spec.version.map(UnpackedRabbitMQ.home)
       upgrades.append(try await RabbitMQInstallation.find(home: home, on: LocalHost()))

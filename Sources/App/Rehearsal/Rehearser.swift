@@ -18,6 +18,8 @@ package final class Rehearser: Sendable {
     case run(Int, of: Int, title: String)
     case step(String)
     case ended(RehearsalResult.Run)
+    /// These items of `--inject` get no run.
+    case outOfBudget([String])
   }
 
   package let files: RehearsalFiles
@@ -42,10 +44,16 @@ package final class Rehearser: Sendable {
     try files.write(result.withLock { $0 }, of: plan, isFinal: false)
   }
 
-  /// Makes no further run after one without a fault has failed. Throws if that could not be made.
+  /// Makes no further run after one without a fault has failed, or once the budget is spent. Throws
+  /// if the first could not be made.
   package func run() async throws -> RehearsalResult {
     let injections = [nil] + plan.injections.map(Optional.some)
+    let clock = MonotonicClock()
     for (index, injection) in injections.enumerated() {
+      if let budget = plan.input.budget, index > 0, clock.now() - .zero >= budget {
+        observe(.outOfBudget(plan.injections.dropFirst(index - 1).map(\.description)))
+        break
+      }
       let name = "run-\(index + 1)"
       observe(.run(index + 1, of: injections.count, title: injection?.description ?? "no faults"))
       let recorder = try await record(name, with: injection)

@@ -110,7 +110,7 @@ package struct AssessmentPlanner {
     return plan
   }
 
-  /// The command that tests the move of these queues; nil without a target version.
+  /// The command that tests the move, still without a selection; nil without a target version.
   private func rehearsal(of survey: QueueSurvey) -> String? {
     guard let target = input.targetVersion else { return nil }
     let files = input.plan.brokerConfiguration
@@ -120,7 +120,16 @@ package struct AssessmentPlanner {
     }
     var words = ["rehearse", "--definitions", file(files.definitions, or: "definitions.json")]
     words += files.rabbitmqConf.flatMap { ["--rabbitmq-conf", file($0, or: "rabbitmq.conf")] }
-    words += ["--rabbitmq", current.spec.version ?? survey.version, "--target-version", target]
+    words +=
+      files.advancedConfig.map { ["--advanced-config", file($0, or: "advanced.config")] } ?? []
+    words += files.plugin.flatMap { ["--plugin", $0] }
+    words += input.plan.nodes.map { ["--nodes", "\($0)"] } ?? []
+    words += input.plan.netTick.map { ["--net-tick", $0.written] } ?? []
+    let source = current.spec.version ?? survey.version
+    words += ["--rabbitmq", source, "--target-version", target]
+    // The quorum queues of another version were tested in a new cluster.
+    let isSame = BrokerRelease(source).flatMap { BrokerRelease(target)?.matches($0) } == true
+    words += ["--route", isSame ? "in-place" : "blue-green"]
     return ([ProgramName.quoted] + words.map(ShellWord.quoted)).joined(separator: " ")
   }
 

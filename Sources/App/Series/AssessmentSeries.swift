@@ -214,6 +214,9 @@ package final class AssessmentSeries: Sendable {
         return !isRabbitMQ || !bug.affects(identity.systemVersion)
       }
     }
+    found.migration.rehearsal = planned.migration.rehearsal.map {
+      ([$0] + found.rehearsalSelection.map(ShellWord.quoted)).joined(separator: " ")
+    }
     return found
   }
 

@@ -9,6 +9,7 @@ import Series
 import Environment
 import Glibc
 import Harness
+import Installation
 import Judging
 import Operations
 import Report
@@ -64,7 +65,7 @@ struct Assess: AsyncParsableCommand {
     help: """
       The RabbitMQ version that you are moving to, from stoat rabbitmq install. The quorum queues \
       run on it. (default: the current version)
-      """)
+      """, completion: .custom { _, _, _ in UnpackedRabbitMQ.versions })
   var targetVersion: String?
 
   @Option(

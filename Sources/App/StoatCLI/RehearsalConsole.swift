@@ -11,8 +11,11 @@ struct RehearsalConsole: Sendable {
   let isQuiet: Bool
 
   func show(_ event: Rehearser.Event) {
-    if isQuiet { return }
     switch event {
+    case .outOfBudget(let skipped):
+      Terminal.complain(
+        "--budget is spent; for the other runs, pass --inject " + skipped.joined(separator: ","))
+    case _ where isQuiet: break
     case .run(let number, let count, let title):
       Terminal.complain("run \(number) of \(count), \(title): starting the nodes")
     case .step(let step): Terminal.complain("  " + Readable.printable(step))
@@ -22,7 +25,7 @@ struct RehearsalConsole: Sendable {
   }
 
   /// Returns the exit code.
-  func run(_ rehearser: Rehearser) async throws -> Int32 {
+  func run(_ rehearser: Rehearser, of plan: RehearsalPlan) async throws -> Int32 {
     let stop: @Sendable () async -> Void = {
       for left in await rehearser.stop() { Terminal.complain("not cleaned up: \(left)") }
     }
@@ -42,11 +45,13 @@ struct RehearsalConsole: Sendable {
       await stop()
       _ = try? rehearser.conclude()
     }
-    Terminal.say(summary(of: result, in: rehearser.files))
+    Terminal.say(summary(of: result, plan, in: rehearser.files))
     return result.verdict.exitCode
   }
 
-  private func summary(of result: RehearsalResult, in files: RehearsalFiles) -> String {
+  private func summary(of result: RehearsalResult, _ plan: RehearsalPlan, in files: RehearsalFiles)
+    -> String
+  {
     let failed = result.runs.filter { $0.trouble != nil }.map {
       Block.section("Run with \($0.title)", $0.findings)
     }
@@ -55,7 +60,10 @@ struct RehearsalConsole: Sendable {
       ("page", RehearsalFiles.pageName),
     ]
     let blocks: [Block] =
-      [.text(result.headline), .text(result.pauses), .table(result.overview)] + failed
+      [
+        .text(result.headline), .text(result.pauses), .text(plan.expiryWarning(after: result)),
+        .table(result.overview),
+      ] + failed
       + [.facts(paths.map { ($0.0, .code(files.path($0.1))) })]
     return Document("Rehearsal: " + result.subject, opening: blocks).text(Terminal.style)
   }

@@ -2,6 +2,7 @@ import ArgumentParser
 import Environment
 import Glibc
 import Harness
+import Installation
 import Judging
 import Procedures
 import Program
@@ -17,7 +18,7 @@ struct Rehearse: AsyncParsableCommand {
     abstract: "Rehearse a migration to quorum queues; write its runbook.",
     discussion: """
       Derives a procedure from --definitions, and performs it on local test clusters under load: \
-      without faults, with a killed node, with a partition, and with the way back. Writes \
+      without faults, with a killed node, with a partition, and with two ways back. Writes \
       runbook.md and migrate.sh, the script that it ran. It never connects to your cluster.
 
       Exit codes: 0 every run passed; 1 a confirmed message was lost, a step failed, or a queue \
@@ -52,10 +53,14 @@ struct Rehearse: AsyncParsableCommand {
       valueName: "names"))
   var plugin: [String] = []
 
-  @Option(help: "The RabbitMQ version that you run. (default: that of the export)")
+  @Option(
+    help: "The RabbitMQ version that you run. (default: that of the export)",
+    completion: .custom { _, _, _ in UnpackedRabbitMQ.versions })
   var rabbitmq: String?
 
-  @Option(help: "The RabbitMQ version that you are moving to. (default: the current version)")
+  @Option(
+    help: "The RabbitMQ version that you are moving to. (default: the current version)",
+    completion: .custom { _, _, _ in UnpackedRabbitMQ.versions })
   var targetVersion: String?
 
   @Option(
@@ -64,6 +69,39 @@ struct Rehearse: AsyncParsableCommand {
       messages to a second cluster.
       """, completion: .list(Procedure.Route.allCases.map(\.rawValue)))
   var route = RehearsalInput().route
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      Convert only this queue, as NAME or NAME@VHOST; may be repeated. The others stay classic. \
+      (default: all that can move)
+      """, valueName: "name"))
+  var queue: [String] = []
+
+  @Option(
+    help: ArgumentHelp(
+      "Like --queue, for groups of stoat assess, separated by commas. (default: none)",
+      valueName: "numbers"))
+  var group: [String] = []
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      A regular expression for queues that come and go; may be repeated. The script treats them as \
+      temporary, so their messages may be lost. (default: none)
+      """, valueName: "pattern"))
+  var ignoreQueues: [String] = []
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      A regular expression for the queues that only their TTL empties; may be repeated. All others \
+      get consumers. (default: none)
+      """, valueName: "pattern"))
+  var retryQueues: [String] = []
+
+  @Option(help: "Start no new runs after this duration, e.g. 10m. (default: no limit)")
+  var budget: TimeSpan?
 
   @Option(help: "The number of nodes in each cluster, 1 to 9. (default: from your files, or 3)")
   var nodes: Int?
@@ -75,13 +113,14 @@ struct Rehearse: AsyncParsableCommand {
     help: ArgumentHelp(
       """
       The runs after the one without faults: kill@STEP, cut@STEP and back@STEP, separated by \
-      commas, or none. (default: one of each)
+      commas, or none. (default: a kill, a cut and two ways back)
       """, valueName: "runs"))
   var inject: [String] = []
 
   @Option(
     help: ArgumentHelp(
-      "An edited copy of migrate.sh to run. (default: the generated one)", valueName: "file"),
+      "An edited migrate.sh to run, with the JSON files beside it. (default: the generated one)",
+      valueName: "file"),
     completion: .file())
   var script: String?
 
@@ -125,6 +164,11 @@ struct Rehearse: AsyncParsableCommand {
     input.plan.applicationOptions.checks = applications.check
     (input.rabbitmq, input.targetVersion, input.route) = (rabbitmq, targetVersion, route)
     (input.inject, input.script) = (inject, script)
+    input.queues = queue
+    input.groups = group
+    input.ignoredQueues = ignoreQueues
+    input.retryQueues = retryQueues
+    input.budget = budget?.duration
     (input.sample, input.rate, input.backlog) = (sample, rate, backlog)
     return input
   }
@@ -134,13 +178,14 @@ struct Rehearse: AsyncParsableCommand {
       throw CommandFailure.usage("--output needs --dry-run; a rehearsal goes to --runs-directory")
     }
     let plan = try await RehearsalPlan(input, isDryRun: dryRun, notices: Terminal.notices)
+    if !quiet { Terminal.complain("the rehearsal has " + plan.estimate) }
     if dryRun { return try preview(plan) }
     let words = Reproduction(arguments: ProgramArguments.ofCommand, isPlan: true).text
     let console = RehearsalConsole(isQuiet: quiet)
     let rehearser = try Rehearser(
       plan, runsDirectory: runsDirectory, command: "\(ProgramName.quoted) rehearse \(words)",
       observe: console.show)
-    Glibc.exit(try await console.run(rehearser))
+    Glibc.exit(try await console.run(rehearser, of: plan))
   }
 
   private func preview(_ plan: RehearsalPlan) throws {

@@ -66,6 +66,13 @@ import Testing
     #expect(actions.total == 7 && actions.tested == 3)
   }
 
+  @Test func theRehearsalGetsExactlyTheQueuesThatCanMove() throws {
+    let selection = try Self.assessment(first: ["a", "b"]).rehearsalSelection
+    #expect(selection == ["--queue", "a@shop", "--queue", "b@shop", "--queue", "c@shop"])
+    let many = try Self.assessment(first: (0..<20).map { "q\($0)" })
+    #expect(many.rehearsalSelection == ["--group", "1,2"])
+  }
+
   @Test func theTableNamesEachQueueAndTheTestedLimit() throws {
     let page = try Sample.page(Self.assessment())
     let cells = page.all("td").map(\.text)

@@ -76,6 +76,7 @@ import Testing
     var input = RehearsalInput()
     input.plan.brokerConfiguration.definitions = try scratch.write("export.json", export)
     (input.targetVersion, input.route) = ("4.2.5", "in-place")
+    if export.contains("x-message-ttl") { input.retryQueues = ["retry"] }
     let plan = try await RehearsalPlan(input, isDryRun: true, notices: Notices { _ in })
     let recorder = RehearsalRecorder()
     let traffic = ApplicationTraffic(flow: plan.flow, recorder: recorder)

@@ -26,6 +26,7 @@ import Testing
     input.plan.brokerConfiguration.definitions = try scratch.write(
       "export.json", export ?? ProjectFiles.text("Tests/Programs/installation.json"))
     (input.targetVersion, input.route) = ("4.2.5", route)
+    if export == nil { input.retryQueues = ["retry"] }
     change(&input)
     return try await RehearsalPlan(input, isDryRun: true, notices: Notices { _ in })
   }
@@ -55,7 +56,7 @@ import Testing
     #expect(plan.tested.steps.map(\.commands) == steps.map(\.commands))
     #expect(plan.tested.lists.map(\.line) == plan.procedure.lists.map(\.line))
     #expect(steps.first { $0.wayBack == nil }?.id == (route == "in-place" ? "flags-3-13" : nil))
-    #expect(plan.injections.map(\.kind) == [.kill, .cut, .back])
+    #expect(plan.injections.map(\.kind) == [.kill, .cut, .back, .back])
   }
 
   @Test(arguments: ["in-place", "blue-green"])

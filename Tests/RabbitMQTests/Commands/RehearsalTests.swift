@@ -45,7 +45,7 @@ private struct RehearsalDirectory {
     let target = RehearsalDirectory.hasCondaForge ? "4.2.5" : RehearsalDirectory.source
     let result = try await directory.stoat(
       "rehearse", "--definitions", "export.json", "--nodes", "1", "--inject", "none", "--backlog",
-      "50", "--target-version", target)
+      "50", "--target-version", target, "--retry-queues", "retry")
     #expect(result.succeeded, "\(result.output)\(result.errors)")
     let (path, json) = try directory.record(in: "runs")
     #expect(json["verdict"] == "valid")
@@ -73,6 +73,7 @@ private struct RehearsalDirectory {
         target-version: \(RehearsalDirectory.hasCondaForge ? "4.2.5" : "4.0.5")
         nodes: 1
         backlog: 50
+        retry-queues: retry
         inject: none
       """)
     let result = try await directory.stoat("nightly", "night.yaml", "--store", "nights")

@@ -102,8 +102,10 @@ struct AssessmentOverview {
       .code([command]),
       .paragraph(
         RichText(
-          markdown: "The default, `--route in-place`, converts the queues and then upgrades the "
-            + "nodes. `--route blue-green` moves to a second cluster.")),
+          markdown:
+            "`--route blue-green` moves to a second cluster, and `--route in-place` converts the "
+            + "queues and then upgrades the nodes. Without `--queue` or `--group`, the command "
+            + "also converts the queues that need a change first.")),
     ]
   }
 

@@ -1,7 +1,7 @@
 import Configurations
 import Environment
 import Harness
-import Judging
+package import Judging
 import Operations
 
 /// What to do with each of the user's queues, and whether it was tested. Every queue has exactly
@@ -52,6 +52,9 @@ struct QueueActions {
   /// For each action; one further row counts the rest.
   private static let mostRows = 200
 
+  /// A command names more queues than these by their groups.
+  private static let maxNamed = 12
+
   private let entries: [Entry]
   let total: Int
 
@@ -83,6 +86,18 @@ struct QueueActions {
   }
 
   func count(_ action: Action) -> Int { count { $0.action == action } }
+
+  /// The options of `stoat rehearse` that select the recommended queues. Without a recommendation,
+  /// they select those that need no change.
+  var selection: [String] {
+    let action = [Action.move, .wait, .test].first { count($0) > 0 }
+    let groups = entries.filter { $0.action == action }.map(\.group)
+    let names = groups.flatMap(\.members).flatMap { $0.queues.map($0.qualified) }
+    if names.count > Self.maxNamed || names.contains(where: { $0.hasPrefix("-") }) {
+      return ["--group", groups.map { "\($0.id)" }.joined(separator: ",")]
+    }
+    return names.sorted().flatMap { ["--queue", $0] }
+  }
 
   var tested: Int { count(where: \.isTested) }
 
@@ -149,4 +164,9 @@ struct QueueActions {
     if entry.isTested { return .text("Yes" + (entry.values.map { ", with \($0.text)" } ?? "")) }
     return .text("No: " + (entry.group.untestedBecause ?? "no finished fault run had its settings"))
   }
+}
+
+extension Assessment {
+  /// The options of `stoat rehearse` that select the queues to move.
+  package var rehearsalSelection: [String] { QueueActions(self)?.selection ?? [] }
 }

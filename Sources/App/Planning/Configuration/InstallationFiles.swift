@@ -14,7 +14,10 @@ package struct InstallationFiles {
   package init(_ choice: ConfigurationChoice) throws { texts = try ConfigurationTexts(choice) }
 
   /// Nil without definitions. `name` replaces that of their file in messages.
-  package func inventory(named name: String?, fallback: BrokerRelease?, target: BrokerRelease?)
+  package func inventory(
+    named name: String?, fallback: BrokerRelease?, target: BrokerRelease?,
+    selection: QueueSelection = QueueSelection()
+  )
     throws -> QueueInventory?
   {
     guard var definitions = texts.definitions else { return nil }
@@ -26,7 +29,7 @@ package struct InstallationFiles {
     var inventory = try ScenarioFile.readable { () throws(DocumentError) in
       try QueueInventory(
         definitions, fallback: fallback, target: target,
-        defaults: nodes?.defaultOperatorPolicies ?? [], now: clock.now)
+        defaults: nodes?.defaultOperatorPolicies ?? [], selection: selection, now: clock.now)
     }
     inventory.defaultQueueType =
       nodes?.configuration.settings.first { $0.key == "default_queue_type" }?.value

@@ -80,7 +80,7 @@ require_unused([Json]) ->
 describe(_) ->
     {term, {maps:with([users, permissions, topic_permissions],
                       rabbit_definitions:all_definitions()),
-            maps:with([expected, converted, hidden], stoat_record:read())}}.
+            maps:with([expected, converted, hidden, ignored_queues], stoat_record:read())}}.
 
 import([Description, Json]) ->
     stoat_broker:require_healthy(),

@@ -85,12 +85,19 @@ type(Found) ->
         Other -> atom_to_binary(Other, utf8)
     end.
 
-%% False for a queue that ends with its client or node, or that the server or a plugin declares.
+%% False for a queue that ends with its client or node, that the server or a plugin declares, or
+%% that the operator ignores.
 is_lasting(Found) ->
     Declared = "^(amq\\.|mqtt-subscription-|mqtt-will-|stomp-subscription-)",
     amqqueue:is_durable(Found) andalso not amqqueue:is_auto_delete(Found)
         andalso amqqueue:get_exclusive_owner(Found) =:= none
-        andalso re:run(element(2, name(Found)), Declared) =:= nomatch.
+        andalso re:run(element(2, name(Found)), Declared) =:= nomatch
+        andalso not is_ignored(name(Found)).
+
+is_ignored({_, Name} = Queue) ->
+    lists:any(fun(Pattern) -> re:run(Name, Pattern) =/= nomatch end,
+              stoat_record:fetch(ignored_queues))
+        andalso not maps:is_key(Queue, stoat_record:fetch(holding)).
 
 %% The policy merged with the operator policy.
 policy(Found) ->

@@ -92,6 +92,7 @@ live() ->
 expect_export(File) ->
     maps:get(<<"version">>, File) =:= 1
         orelse stoat_command:stop("expected.json does not belong to this script", []),
+    stoat_record:store(#{ignored_queues => maps:get(<<"ignored_queues">>, File, [])}),
     Live = live(),
     stoat_record:store(#{
         expected => Live, route => maps:get(<<"route">>, File),

@@ -11,7 +11,8 @@ defaults() ->
       lock => none, run => none,
       position => <<>>, asked => <<>>,
       %% See stoat_definitions.
-      expected => #{}, converted => #{}, hidden => [], printed => [], accepted => [],
+      expected => #{}, converted => #{}, hidden => [], ignored_queues => [],
+      printed => [], accepted => [],
       %% The script's own queues, each with the fewest messages that it must hold, and policies.
       holding => #{}, shields => #{},
       %% The work of stoat_keeper, by queue.

@@ -46,10 +46,10 @@ package struct RehearsalFiles: Sendable {
     try write(plan.export.text, to: "tested/export.json")
   }
 
-  private func write(_ procedure: Procedure, script: String?, in folder: String) throws {
-    try write(script ?? procedure.script, to: folder + Procedure.scriptName)
+  private func write(_ procedure: Procedure, script: EditedScript?, in folder: String) throws {
+    try write(script?.text ?? procedure.script, to: folder + Procedure.scriptName)
     chmod(path(folder + Procedure.scriptName), 0o755)
-    for (name, bytes) in procedure.files {
+    for (name, bytes) in try procedure.files + (script?.files(for: procedure) ?? []) {
       try collection.directory.write(bytes, to: path(folder + name))
     }
   }

@@ -8,6 +8,9 @@ package import Report
 
 /// The procedure for a person, with what its rehearsal showed.
 package struct Runbook {
+  /// The keys of the concerns that the script's own steps resolve.
+  private static let concernsWithSteps = ["upgrade-path", "feature-flags", "redeclaration"]
+
   private let plan: RehearsalPlan
   /// Nil for a dry run.
   private let result: RehearsalResult?
@@ -25,12 +28,13 @@ package struct Runbook {
       scope:
         "\(procedure.route.rawValue), RabbitMQ \(versions), "
         + Readable.counted(procedure.nodes, "node"),
-      opening: [answer, .text(result?.pauses)]
+      opening: [answer, .text(result?.pauses), .text(result.flatMap(plan.expiryWarning))]
         + (result.map { [.table($0.overview)] } ?? []),
       body: [
         .section(
           "What may still be lost or change", id: "risks", [.list(texts: procedure.risks + bugs)]),
-        .section("Before you begin", id: "changes", [.list(texts: changes)]),
+        .section("Before you begin", id: "changes", [.list(texts: changes)] + clientChecks),
+        .section("Time and disk space", id: "estimates", estimates),
         .section("How to run it", id: "usage", usage),
         .section(
           "Steps", id: "steps",
@@ -79,7 +83,26 @@ package struct Runbook {
       return "\(names.abridged), \(alike[0].concern.key): \(alike[0].concern.text)"
     }
     let obstacles = BootObstacles(of: plan)
-    return obstacles.instructions + queueChanges + survey.concerns.map { "\($0.key): \($0.text)" }
+    return obstacles.instructions + queueChanges + concerns(of: .change)
+  }
+
+  private var clientChecks: [Block] {
+    let notes = concerns(of: .note)
+    if notes.isEmpty { return [] }
+    return [.text("Check that your clients can live with these differences:"), .list(texts: notes)]
+  }
+
+  /// Those about the whole installation that this route leaves to the operator.
+  private func concerns(of severity: MigrationConcern.Severity) -> [String] {
+    plan.whole.survey.concerns.filter { concern in
+      let isOfUpgrade = concern.key == "target-version" || concern.key.hasSuffix("-in-place")
+      return concern.severity == severity && !Self.concernsWithSteps.contains(concern.key)
+        && (procedure.route == .inPlace || !isOfUpgrade)
+    }.map { "\($0.key): \($0.text)" }
+  }
+
+  private var estimates: [Block] {
+    result?.runs.first.flatMap { TransferEstimate(plan, account: $0.account) }?.blocks ?? []
   }
 
   private var usage: [Block] {

@@ -34,6 +34,7 @@ package struct Injection: Hashable, Sendable, CustomStringConvertible {
       Injection(kind: .kill, step: batch.map { "refill-\($0)" } ?? "carry"),
       Injection(kind: .cut, step: batch.map { "empty-\($0)" } ?? "publish"),
       Injection(kind: .back, step: procedure.lastMove),
+      Injection(kind: .back, step: batch.map { "consume-\($0)" } ?? "carry"),
     ]
     return all.filter { $0.obstacle(in: procedure) == nil }
   }

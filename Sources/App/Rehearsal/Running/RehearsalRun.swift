@@ -92,13 +92,7 @@ struct RehearsalRun {
     .seconds(75) + plan.old.plan.cluster.netTick * 3 + .milliseconds(50) * plan.input.backlog
   }
 
-  /// A run with a fault ends once the queues have moved, unless its step comes later.
-  private var lastStep: String? {
-    guard let injection else { return nil }
-    let ids = plan.tested.steps.map(\.id)
-    return injection.kind == .back
-      ? injection.step : ids.last { $0 == injection.step || $0 == plan.tested.lastMove }
-  }
+  private var lastStep: String? { plan.lastStep(with: injection) }
 
   /// Returns whether the script did what it was asked to.
   private mutating func performSteps(in session: ScriptSession, with clients: any RehearsalClients)
@@ -210,7 +204,8 @@ struct RehearsalRun {
       let state = found.map { "is a \($0) queue instead of a \(wanted) queue" } ?? "is missing"
       problems.append("the queue \(queue.label) \(state)")
     }
-    if problems.isEmpty, !isBack {
+    // The proposal does not describe what edited files create.
+    if problems.isEmpty, !isBack, plan.script?.hasEditedFiles != true {
       let proposal = plan.topology.proposal
       problems = try await system.differences(of: proposal.queues, from: proposal)
     }

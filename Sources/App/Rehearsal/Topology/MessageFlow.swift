@@ -52,6 +52,15 @@ struct MessageFlow: Sendable {
   /// A copy in a queue that only a consumer empties, with the routing key that it has there.
   typealias Arrival = (place: Place, key: String)
 
+  /// Bounds the routes through exchanges, so that each gets a message every few seconds.
+  private static let maxBoundRoutes = 400
+  /// Retry queues that lead to each other can multiply a message without any practical bound.
+  private static let maxForwardings = 64
+
+  /// One route per queue by its name, and one per binding, if they lead to a consumer.
+  private(set) var routes: [Route] = []
+  /// The routes that were left out, because their messages would be forwarded too often.
+  private(set) var explodingRoutes: [Route] = []
   /// The durable queues apart from streams, and the stand-ins that shovels use.
   private(set) var places: [Place] = []
   /// What an unchanged client declares; nil for a stand-in.
@@ -83,6 +92,23 @@ struct MessageFlow: Sendable {
         alternateExchange: exchange.alternate)
     }
     for binding in topology.bindings { add(binding) }
+    addRoutes()
+  }
+
+  private mutating func addRoutes() {
+    let named = places.filter { !$0.isStandIn || forwardings[$0] != nil }.map {
+      Route(vhost: $0.vhost, exchange: "", key: $0.name)
+    }
+    let limit = named.count + Self.maxBoundRoutes
+    for route in named + bound.uniqued() where routes.count + explodingRoutes.count < limit {
+      var budget = Self.maxForwardings
+      let found = arrivals(of: route, passed: [], budget: &budget)
+      if budget < 0 {
+        explodingRoutes.append(route)
+      } else if found?.isEmpty != true {
+        routes.append(route)
+      }
+    }
   }
 
   private mutating func add(_ place: Place) -> Place {
@@ -134,33 +160,37 @@ struct MessageFlow: Sendable {
   /// Whether a message that a consumer rejects in this queue goes to another one.
   func keepsRejections(of place: Place) -> Bool { rejections[place] != nil }
 
-  /// One route per queue by its name, and one per binding, if they lead to a consumer.
-  func routes(limit: Int) -> [Route] {
-    let named = places.filter { !$0.isStandIn || forwardings[$0] != nil }.map {
-      Route(vhost: $0.vhost, exchange: "", key: $0.name)
-    }
-    let all = (named + bound.uniqued()).lazy.filter { destinations(of: $0)?.isEmpty != true }
-    return Array(all.prefix(named.count + limit))
-  }
-
-  /// A queue appears once for each copy. Nil if several shovels or a TTL compete for a message.
-  func destinations(of route: Route) -> [Place]? { arrivals(of: route, passed: [])?.map(\.place) }
+  /// A queue appears once for each copy. Nil if several shovels or a TTL compete for a message, or
+  /// if it is forwarded too often.
+  func destinations(of route: Route) -> [Place]? { arrivals(of: route)?.map(\.place) }
 
   /// Where a message ends that is routed into this queue.
-  func arrivals(entering place: Place, key: String, headers: FieldTable?, passed: [Place] = [])
-    -> [Arrival]?
-  {
-    guard let ways = forwardings[place] else { return [(place, key)] }
-    guard ways.count == 1 else { return nil }
-    return arrivals(of: ways[0].route(key: key, headers: headers), passed: passed + [place])
+  func arrivals(entering place: Place, key: String, headers: FieldTable?) -> [Arrival]? {
+    var budget = Self.maxForwardings
+    return arrivals(entering: place, key: key, headers: headers, passed: [], budget: &budget)
   }
 
   /// Where a message ends that a consumer of this queue rejects.
   func arrivals(rejectedIn place: Place, key: String, headers: FieldTable?) -> [Arrival]? {
-    rejections[place].flatMap { arrivals(of: $0.route(key: key, headers: headers), passed: []) }
+    rejections[place].flatMap { arrivals(of: $0.route(key: key, headers: headers)) }
   }
 
-  private func arrivals(of route: Route, passed: [Place]) -> [Arrival]? {
+  private func arrivals(of route: Route) -> [Arrival]? {
+    var budget = Self.maxForwardings
+    return arrivals(of: route, passed: [], budget: &budget)
+  }
+
+  private func arrivals(
+    entering place: Place, key: String, headers: FieldTable?, passed: [Place], budget: inout Int
+  ) -> [Arrival]? {
+    guard let ways = forwardings[place] else { return [(place, key)] }
+    budget -= 1
+    guard ways.count == 1, budget >= 0 else { return nil }
+    return arrivals(
+      of: ways[0].route(key: key, headers: headers), passed: passed + [place], budget: &budget)
+  }
+
+  private func arrivals(of route: Route, passed: [Place], budget: inout Int) -> [Arrival]? {
     let reached = Exchange.route(key: route.key, headers: route.headers, through: route.exchange) {
       exchanges[Place(vhost: route.vhost, name: $0)]
     } queue: {
@@ -172,7 +202,7 @@ struct MessageFlow: Sendable {
     where !passed.contains(place) {
       guard
         let further = arrivals(
-          entering: place, key: route.key, headers: route.headers, passed: passed)
+          entering: place, key: route.key, headers: route.headers, passed: passed, budget: &budget)
       else { return nil }
       found += further
     }

@@ -49,6 +49,7 @@ struct TestExport: Sendable {
     sections = [JSONMember("rabbit_version", version), JSONMember("rabbitmq_version", version)]
     let exported = Dictionary(grouping: topology.exported("vhosts")) { $0.text("name") }
     add("vhosts", topology.vhosts.map { Self.vhost($0, like: exported[$0]?.first) })
+    note("It left out the limits of these virtual hosts", Self.limitedVhosts(of: topology))
     addPolicies(of: topology)
     addQueues(queues)
     addRoutes(of: topology, to: names)
@@ -113,6 +114,15 @@ struct TestExport: Sendable {
         && !$0.name.hasBytePrefix("amq.")
     }
     return durable + temporary.prefix(limit)
+  }
+
+  private static func limitedVhosts(of topology: MigrationTopology) -> [String] {
+    let parameters = topology.exported("parameters").filter { $0["component"] == "vhost-limits" }
+    let vhosts = topology.exported("vhosts").filter {
+      ![nil, .null, [], [:]].contains($0["limits"])
+    }
+    return (parameters.compactMap { $0.text("vhost") } + vhosts.compactMap { $0.text("name") })
+      .uniqued()
   }
 
   /// Without its limits, which would also apply to the test clients.

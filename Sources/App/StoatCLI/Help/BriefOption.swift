@@ -76,6 +76,7 @@ struct BriefOption {
     Self("--rabbitmq VERSION", "The version that you run"),
     Self("--target-version VERSION", "The version that you move to"),
     Self("--route NAME", "in-place or blue-green"), nodes,
+    Self("--queue NAME", "Convert only this queue"), budget,
     Self("--inject RUNS", "Further runs, e.g. kill@empty-1, or none"),
     Self("--app COMMAND", "Run your own program as a client"),
     Self("--dry-run", "Print the runbook; start nothing"),

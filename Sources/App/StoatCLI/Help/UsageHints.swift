@@ -25,6 +25,9 @@ enum UsageHints {
     (["producers"], ["publishers"]),
     (["net-tick"], ["net-ticktime", "net_ticktime"]), (["size"], ["message-size"]),
     (["attach"], ["url", "uri"]),
+    (["queue"], ["queues", "only"]), (["group"], ["groups"]),
+    (["retry-queues"], ["retry-queue", "retry"]),
+    (["ignore-queues"], ["ignore", "exclude"]),
     (["like", "queues"], ["queue"]), (["repeat", "runs"], ["count", "runs", "test-count"]),
   ]
 
@@ -50,8 +53,8 @@ enum UsageHints {
       if meant.isEmpty { continue }
       return "unknown option --\(name); did you mean --\(meant.joined(separator: " or --"))?"
     }
-    guard known.contains("scenario"), let word = arguments.dropFirst(path.words.count).first,
-      !word.hasPrefix("-")
+    guard known.contains("scenario") || known.contains("definitions"),
+      let word = arguments.dropFirst(path.words.count).first, !word.hasPrefix("-")
     else { return nil }
     let files = [
       (".json", "definitions"), (".json.gz", "definitions"), (".conf", "rabbitmq-conf"),
@@ -60,7 +63,9 @@ enum UsageHints {
     if let option = files.first(where: { word.hasSuffix($0.0) && known.contains($0.1) })?.1 {
       return "\(path.name) takes only options; write --\(option) before this file"
     }
-    return "\(path.name) takes only options; to name a scenario, write --scenario before it"
+    return known.contains("scenario")
+      ? "\(path.name) takes only options; to name a scenario, write --scenario before it"
+      : "\(path.name) takes only options; to name your export, write --definitions before it"
   }
 
   static func unknownCommand(_ word: String) -> String {

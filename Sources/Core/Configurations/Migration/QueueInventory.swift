@@ -24,6 +24,7 @@ package struct QueueInventory: Sendable {
     let matches: [Int]
     let declaration: [JSONValue?]
     let owner: QueueOwner
+    let exclusion: QueueSelection.Exclusion?
   }
 
   package var survey: QueueSurvey
@@ -32,6 +33,7 @@ package struct QueueInventory: Sendable {
   /// The version of the export, and that to which it moves.
   let release: BrokerRelease
   let target: BrokerRelease
+  let selection: QueueSelection
   /// The `default_queue_type` of rabbitmq.conf.
   package var defaultQueueType: String?
   /// Policies and operator policies by virtual host.
@@ -43,8 +45,9 @@ package struct QueueInventory: Sendable {
   /// `default_policies` of rabbitmq.conf. `now` reads a clock for the patterns' budget.
   package init(
     _ source: NamedText, fallback: BrokerRelease? = nil, target: BrokerRelease? = nil,
-    defaults: [ConfSetting] = [], now: () -> Instant
+    defaults: [ConfSetting] = [], selection: QueueSelection = QueueSelection(), now: () -> Instant
   ) throws(DocumentError) {
+    self.selection = selection
     file = try DefinitionsFile(source)
     let release = file.release ?? fallback ?? .assumed
     self.release = release
@@ -73,15 +76,16 @@ package struct QueueInventory: Sendable {
     let keys = zip(queues, matches).map {
       CohortKey(
         vhost: $0.vhost, matches: $1, declaration: Self.declaration(of: $0),
-        owner: QueueOwner(ofName: $0.name))
+        owner: QueueOwner(ofName: $0.name),
+        exclusion: selection.exclusion(of: $0.name, in: $0.vhost))
     }
     var all: [Cohort] = []
     for indices in queues.indices.grouped(by: { keys[$0] }) {
       let first = queues[indices[0]]
       let matching = matches[indices[0]].compactMap { policies[first.vhost]?[$0] }
-      let migration = QueueMigration(
-        try file.queue(first.item, name: first.name), matches: matching, from: release,
-        to: self.target)
+      var queue = try file.queue(first.item, name: first.name)
+      queue.exclusion = keys[indices[0]].exclusion
+      let migration = QueueMigration(queue, matches: matching, from: release, to: self.target)
       all.append(
         Cohort(
           migration: migration, matches: matching.map(\.label),

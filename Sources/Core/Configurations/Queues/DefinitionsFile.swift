@@ -48,13 +48,14 @@ struct DefinitionsFile {
     var target: NamedPolicy.Target
     var arguments: QueueSettings
     var omitted: [OmittedSetting]
+    var exclusion: QueueSelection.Exclusion?
     /// Which of `non-durable`, `auto_delete` and `exclusive` it is.
     var flags: [String] { omitted.filter { $0.source == .definitions }.map(\.key) }
     /// Whether it is of the kind that RabbitMQ 4.3 refuses by default.
     var isTransient: Bool { flags.contains("non-durable") && !flags.contains("exclusive") }
     /// Whether an import cannot create it.
     var isDeclaredOnlyByClients: Bool {
-      flags.contains("exclusive") || QueueOwner(ofName: name) == .server
+      flags.contains("exclusive") || QueueOwner(ofName: name) == .server || exclusion == .ignored
     }
   }
 

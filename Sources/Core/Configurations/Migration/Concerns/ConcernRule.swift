@@ -79,7 +79,7 @@ package struct ConcernRule: Sendable {
   /// The concerns about a queue. Of several with one key, the first counts.
   static func concerns(about subject: Subject) -> [MigrationConcern] {
     guard subject.type != .stream else { return [] }
-    var found: [MigrationConcern] = []
+    var found = subject.type == .quorum ? [] : [subject.queue.exclusion?.concern].compactMap(\.self)
     for rule in all where rule.releases.contains(subject.route.to) {
       let isClassic = subject.type != .quorum
       let isBlocked = found.contains { $0.severity == .blocker }

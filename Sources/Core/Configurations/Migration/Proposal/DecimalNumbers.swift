@@ -8,7 +8,7 @@ package enum DecimalNumbers {
   private static let (quote, backslash) = (UInt8(ascii: "\""), UInt8(ascii: "\\"))
 
   /// The JSON text with each such number as a marked string; nil if it has none.
-  static func marking(_ json: String) -> String? {
+  package static func marking(_ json: String) -> String? {
     var (result, number) = ([UInt8](), [UInt8]())
     var (isInString, isEscaped, hasAny) = (false, false, false)
     for byte in json.utf8 {

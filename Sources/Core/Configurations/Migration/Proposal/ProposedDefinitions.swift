@@ -97,7 +97,8 @@ struct ProposedDefinitions: Sendable {
         InstallationItem(
           kind: "queues", name: "", vhost: nil, queues: temporary.sorted(),
           text: "Left out with their bindings, because only a client can declare exclusive and "
-            + "server-named queues."))
+            + "server-named queues."
+            + (inventory.selection.ignoredPatterns.isEmpty ? "" : " So are the ignored ones.")))
     }
     return queues.sorted { $0.position < $1.position }.map { ($0.id, $0.json) }
   }

@@ -12,7 +12,8 @@ package struct MigrationTopology: Sendable {
     package let vhost: String
     package let name: String
     package let type: QueueSurvey.QueueType
-    /// Whether it is non-durable, auto-delete, exclusive, or declared by the server or a plugin.
+    /// Whether it is non-durable, auto-delete, exclusive, ignored, or declared by the server or a
+    /// plugin.
     package let isTemporary: Bool
     /// Whether it becomes a quorum queue.
     package let moves: Bool
@@ -24,6 +25,7 @@ package struct MigrationTopology: Sendable {
     package let entry: JSONValue
     /// The queues that its dead letters may reach, as `label` names them.
     package let deadLetterTargets: [String]
+    fileprivate let isNamedAsRetryQueue: Bool
 
     /// `orders`, or `orders@shop` outside the default virtual host.
     package var label: String { InstallationItem.name(of: name, in: vhost) }
@@ -31,7 +33,11 @@ package struct MigrationTopology: Sendable {
     /// Its `x-queue-type`.
     package var declaredType: String { isClassic ? "classic" : type.rawValue }
     /// Whether messages expire from it into another queue.
-    package var isRetryQueue: Bool { settings["message-ttl"] != nil && !deadLetterTargets.isEmpty }
+    package var expiresIntoQueue: Bool {
+      settings["message-ttl"] != nil && !deadLetterTargets.isEmpty
+    }
+    /// Whether only expiry empties it. An export does not show that, so the user must say it.
+    package var isRetryQueue: Bool { isNamedAsRetryQueue && expiresIntoQueue }
     package var hasLengthLimit: Bool {
       settings["max-length"] != nil || settings["max-length-bytes"] != nil
     }
@@ -76,6 +82,8 @@ package struct MigrationTopology: Sendable {
   package let exchanges: [Exchange]
   package let bindings: [Binding]
   package let links: [MigrationLink]
+  /// The patterns of the queues that count as temporary although they are durable.
+  package let ignoredPatterns: [String]
   private let file: DefinitionsFile
 
   /// Nil if no queue can move.
@@ -95,6 +103,7 @@ package struct MigrationTopology: Sendable {
         arguments: .object($0["arguments"]?.members ?? []))
     }
     links = MigrationLink.all(in: file)
+    ignoredPatterns = inventory.selection.ignoredPatterns
   }
 
   /// Whether the export is that of one virtual host, which it does not name.
@@ -149,11 +158,13 @@ package struct MigrationTopology: Sendable {
           queues.append(
             Queue(
               vhost: model.vhost, name: name, type: migration.group.type,
-              isTemporary: !model.flags.isEmpty || QueueOwner(ofName: name) != .client,
+              isTemporary: !model.flags.isEmpty || QueueOwner(ofName: name) != .client
+                || model.exclusion == .ignored,
               moves: migration.isProposed, group: group + 1, settings: settings,
               entry: entry.value.replacing("vhost", with: .string(model.vhost))
                 .replacing("arguments", with: .object(entry["arguments"]?.members ?? [])),
-              deadLetterTargets: route.flatMap { targets[$0] } ?? []))
+              deadLetterTargets: route.flatMap { targets[$0] } ?? [],
+              isNamedAsRetryQueue: inventory.selection.isRetryQueue(name)))
         }
       }
     }

@@ -1,0 +1,51 @@
+import Configurations
+import Environment
+import Harness
+import Judging
+import Procedures
+
+extension RehearsalPlan {
+  /// How many runs it makes, and about how long they take on an idle machine.
+  package var estimate: String {
+    let total = ([nil] + injections.map(Optional.some)).map(estimatedSeconds).reduce(0, +)
+    let limit = input.budget.map { "; none begins after \(Readable.duration($0))" } ?? ""
+    return "\(Readable.counted(injections.count + 1, "run")) of about "
+      + "\(Readable.counted((total + 59) / 60, "minute")) in all, on an idle machine" + limit
+  }
+
+  /// The last step of a run. One with a fault ends once the queues have moved, unless its step
+  /// comes later.
+  func lastStep(with injection: Injection?) -> String? {
+    guard let injection else { return nil }
+    return injection.kind == .back
+      ? injection.step
+      : tested.steps.map(\.id).last { $0 == injection.step || $0 == tested.lastMove }
+  }
+
+  private func estimatedSeconds(with injection: Injection?) -> Int {
+    let last = tested.steps.firstIndex { $0.id == lastStep(with: injection) }
+    let steps = tested.steps[...(last ?? tested.steps.count - 1)]
+    let boots =
+      tested.nodes * (new == nil ? 1 : 2) + steps.count { $0.id.hasBytePrefix("upgrade-") }
+    let transfer = flow.places.count * input.backlog / 1_000
+    let pass = steps.count * 4 + steps.count(where: \.movesMessages) * transfer
+    let fault = injection == nil ? 0 : injection?.kind == .back ? pass : 30
+    return 20 + boots * 5 + pass + fault
+  }
+}
+
+extension RehearsalPlan {
+  /// Names the queues whose real TTL is shorter than the consumers' pause; the test cluster had a
+  /// longer one.
+  package func expiryWarning(after result: RehearsalResult) -> String? {
+    guard let pause = result.runs.first?.account.total.consumerPause else { return nil }
+    let expiring = whole.queues.filter { queue in
+      let isPaused = procedure.route == .blueGreen || queue.moves || procedure.path.count > 1
+      return isPaused && !queue.isRetryQueue && !queue.isTemporary
+        && queue.settings["message-ttl"]?.integer.map { .milliseconds($0) < pause } == true
+    }
+    if expiring.isEmpty { return nil }
+    return "Warning: these queues have a TTL below that pause, so your migration can expire their "
+      + "messages: \(expiring.map(\.label).abridged). The rehearsal raised their TTL."
+  }
+}
