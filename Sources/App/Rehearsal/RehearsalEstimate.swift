@@ -27,7 +27,7 @@ extension RehearsalPlan {
     let steps = tested.steps[...(last ?? tested.steps.count - 1)]
     let boots =
       tested.nodes * (new == nil ? 1 : 2) + steps.count { $0.id.hasBytePrefix("upgrade-") }
-    let transfer = flow.places.count * input.backlog / 1_000
+    let transfer = flow.places.count * input.backlog / 4_000
     let pass = steps.count * 4 + steps.count(where: \.movesMessages) * transfer
     let fault = injection == nil ? 0 : injection?.kind == .back ? pass : 30
     return 20 + boots * 5 + pass + fault

@@ -48,8 +48,9 @@ struct TransferEstimate {
     return [
       .text(
         "The rehearsal moved \(Readable.count(rate)) messages per second, with small messages and "
-          + "all nodes on one machine. That includes the fixed cost of each step, so a larger "
-          + "--backlog measures it better. At this rate, a backlog adds the following. "
+          + "all nodes on one machine. That includes the fixed cost of each step, so the real "
+          + "rate can be several times higher; --backlog 5000 measures it better. At this rate, a "
+          + "backlog adds the following. "
           + (isInPlace ? "" : "It does not lengthen the pause of the consumers. ")
           + "The disk space is for messages of 1 kB; migrate.sh --check uses your own sizes."),
       .table(DataTable("Estimates", columns.map { .figure($0) }, texts: rows)),
