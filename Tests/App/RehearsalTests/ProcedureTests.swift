@@ -13,23 +13,10 @@ import Testing
 @testable import Rehearsal
 
 /// What a procedure and its test export look like for an export, without a cluster.
-@Suite struct ProcedureTests {
-  private let scratch: ScratchDirectory
+@Suite struct ProcedureTests: RehearsalPlanning {
+  let scratch: ScratchDirectory
 
   init() throws { scratch = try ScratchDirectory() }
-
-  private func plan(
-    _ export: String? = nil, route: String = "in-place",
-    change: (inout RehearsalInput) -> Void = { _ in }
-  ) async throws -> RehearsalPlan {
-    var input = RehearsalInput()
-    input.plan.brokerConfiguration.definitions = try scratch.write(
-      "export.json", export ?? ProjectFiles.text("Tests/Programs/installation.json"))
-    (input.targetVersion, input.route) = ("4.2.5", route)
-    if export == nil { input.retryQueues = ["retry"] }
-    change(&input)
-    return try await RehearsalPlan(input, isDryRun: true, notices: Notices { _ in })
-  }
 
   private func export(
     _ queues: [(String, JSONValue)], version: String = "3.13.7", more: [JSONMember] = []

@@ -12,23 +12,10 @@ import Testing
 @testable import Rehearsal
 
 /// What the options of `stoat rehearse` make of an export, without a cluster.
-@Suite struct RehearsalPlanTests {
-  private let scratch: ScratchDirectory
+@Suite struct RehearsalPlanTests: RehearsalPlanning {
+  let scratch: ScratchDirectory
 
   init() throws { scratch = try ScratchDirectory() }
-
-  private func plan(
-    _ export: String? = nil, route: String = "in-place",
-    change: (inout RehearsalInput) -> Void = { _ in }
-  ) async throws -> RehearsalPlan {
-    var input = RehearsalInput()
-    input.plan.brokerConfiguration.definitions = try scratch.write(
-      "export.json", export ?? ProjectFiles.text("Tests/Programs/installation.json"))
-    input.targetVersion = "4.2.5"
-    input.route = route
-    change(&input)
-    return try await RehearsalPlan(input, isDryRun: true, notices: Notices { _ in })
-  }
 
   /// The queues that the files of a procedure create as quorum queues.
   private func quorumQueues(of procedure: Procedure) throws -> Set<String> {
@@ -149,10 +136,7 @@ import Testing
       try scratch.write(name, name == "quorum-2.json" ? edited : text)
     }
     let script = try scratch.write("migrate.sh", generated.script)
-    let plan = try await plan {
-      $0.script = script
-      $0.retryQueues = ["retry"]
-    }
+    let plan = try await plan { $0.script = script }
     let files = try #require(plan.script).files(for: plan.tested)
     #expect(files.map(\.name) == ["quorum-2.json"])
     let queues = try JSONReader(JSONValue(parsing: files[0].bytes), path: "").member("queues")

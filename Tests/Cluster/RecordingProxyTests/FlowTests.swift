@@ -193,7 +193,7 @@ import Testing
     #expect(tap.isRefused)
     #expect(
       talk.run.findings.map(\.example)
-        == [name.map { "at 1.0 s, it connected with " + $0 }].compactMap(\.self))
+        == [name.map { "at 1.0 s, program 1 connected with " + $0 }].compactMap(\.self))
     #expect(talk.run.lacksFeature == (name != nil))
   }
 

@@ -46,6 +46,7 @@ extension ApplicationFinding {
 
   private func clause(naming subject: String) -> String {
     let words = kind.words
+    if kind == .unsupportedProtocol { return "a command " + words.event }
     if kind == .helperFailed { return "a helper or generator " + words.event }
     if kind == .checkFailed || kind == .checkInconclusive { return "the check " + words.event }
     return subject + " "

@@ -164,7 +164,8 @@ struct ConnectionTap {
     isRefused = true
     // A script that waits for the port to open may send an empty line.
     if opening.allSatisfy("\r\n".utf8.contains) { return }
-    let subject = program < run.judged ? "it" : "a setup, helper or generator command"
+    let subject =
+      program < run.judged ? "program \(program + 1)" : "a setup, helper or generator command"
     let name = ForeignProtocol.name(ofOpening: opening)
     run.note(.unsupportedProtocol, of: program, "\(subject) connected with \(name)")
   }
