@@ -33,7 +33,8 @@ CASES = {
         (
             "mirrored",
             [PUBLISH, LAST_NODE + PUBLISH + " --confirm", CONSUME],
-            {(0, "lost-without-confirms"), (2, "lost-in-flight"), (2, "unknown-handling")},
+            {(0, "lost-without-confirms"), (1, "untouched")}
+            | {(2, "lost-in-flight"), (2, "unknown-handling")},
         ),
         ("quorum", [PUBLISH + " --confirm", CONSUME + " --ack"], set()),
     ],
