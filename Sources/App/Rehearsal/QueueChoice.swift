@@ -81,7 +81,7 @@ extension MigrationTopology {
     let words = Self.retryWords.filter { word in
       likely.contains { $0.name.lowercased().contains(word) }
     }
-    return "\(likely.map(\.label).abridged) get consumers in the rehearsal; if they are retry "
+    return "Stoat consumes from \(likely.map(\.label).abridged); if they are retry "
       + "queues, pass --retry-queues '(?i)\(words.joined(separator: "|"))'"
   }
 }

@@ -1,4 +1,3 @@
-import Configurations
 import Environment
 import Harness
 import Judging
@@ -8,9 +7,9 @@ extension RehearsalPlan {
   /// How many runs it makes, and about how long they take on an idle machine.
   package var estimate: String {
     let total = ([nil] + injections.map(Optional.some)).map(estimatedSeconds).reduce(0, +)
-    let limit = input.budget.map { "; none begins after \(Readable.duration($0))" } ?? ""
-    return "\(Readable.counted(injections.count + 1, "run")) of about "
-      + "\(Readable.counted((total + 59) / 60, "minute")) in all, on an idle machine" + limit
+    let limit = input.budget.map { ", but no run begins after \(Readable.duration($0))" } ?? ""
+    return "\(Readable.counted(injections.count + 1, "run")); expect about "
+      + "\(Readable.counted((total + 59) / 60, "minute")) on an idle machine" + limit
   }
 
   /// The last step of a run. One with a fault ends once the queues have moved, unless its step
@@ -31,21 +30,5 @@ extension RehearsalPlan {
     let pass = steps.count * 4 + steps.count(where: \.movesMessages) * transfer
     let fault = injection == nil ? 0 : injection?.kind == .back ? pass : 30
     return 20 + boots * 5 + pass + fault
-  }
-}
-
-extension RehearsalPlan {
-  /// Names the queues whose real TTL is shorter than the consumers' pause; the test cluster had a
-  /// longer one.
-  package func expiryWarning(after result: RehearsalResult) -> String? {
-    guard let pause = result.runs.first?.account.total.consumerPause else { return nil }
-    let expiring = whole.queues.filter { queue in
-      let isPaused = procedure.route == .blueGreen || queue.moves || procedure.path.count > 1
-      return isPaused && !queue.isRetryQueue && !queue.isTemporary
-        && queue.settings["message-ttl"]?.integer.map { .milliseconds($0) < pause } == true
-    }
-    if expiring.isEmpty { return nil }
-    return "Warning: these queues have a TTL below that pause, so your migration can expire their "
-      + "messages: \(expiring.map(\.label).abridged). The rehearsal raised their TTL."
   }
 }

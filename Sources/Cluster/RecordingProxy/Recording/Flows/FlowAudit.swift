@@ -97,7 +97,7 @@ struct FlowAudit {
       return Trouble(kind: .unknownRecovery, since: since, text: text)
     }
     if let input = divertedInput(of: flow) {
-      let text = "\(words(for: flow)), which is most of what it gets: \(words(for: input))"
+      let text = "it now passes on nearly every message: \(words(for: input)); \(words(for: flow))"
       return Trouble(kind: .unknownRecovery, since: faults.last, text: text)
     }
     guard flow.hasSlowed(at: run.now, faults), !run.hasEndedLoad, !followsInput(flow) else {
