@@ -31,12 +31,10 @@ struct CutLinks: FaultAction {
     }
     let isAlone = onlyStream || links.dropsPackets
     let back = isAlone ? [] : ways.map(\.reversed).filter { !ways.contains($0) }
-    // A program may wait to connect, which holds no bytes. Its traffic is required separately.
-    let needsHeldBytes = step.fault.kind != .cutClients || cluster.programs == nil
     return {
       var result = await verify(links, ways + back, wanted: "stalled", of: step.id) { probe in
         probe.stalled == probe.ways && probe.passedBytes == 0
-          && (probe.heldBytes > 0 || !needsHeldBytes || probe.reportedDown == probe.ways)
+          && (probe.heldBytes > 0 || probe.reportedDown == probe.ways)
       }
       if !result.isVerified, step.fault.kind == .cutClients,
         result.evidence?.figures.contains(FaultFigure(.connections, 0)) == true
