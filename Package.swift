@@ -369,19 +369,19 @@ let targets: [Target] = [
       "Program", "Installation", "Planning", "Execution",
     ], optimized: false),
   module(
-    .shell, "Sources/App/Procedures",
+    .shell, "Sources/App/Migration/Procedures",
     [
       "CScripts", "Environment", "Digests", "CanonicalJSON", "Features", "Harness",
       "Configurations", "Program",
     ], exclude: ["Assets"], optimized: false),
   module(
-    .shell, "Sources/App/Rehearsal",
+    .shell, "Sources/App/Migration/Rehearsal",
     [
-      "Environment", "Locks", "CanonicalJSON", "Operations", "Features", "Harness", "SystemControl",
-      "Configurations", "Applications", "AMQP", "Hosts", "Sockets", "Systems", "RecordingProxy",
-      "Store", "Report", "Program", "Installation", "Planning", "RunFiles", "Execution", "Evidence",
-      "Requests", "Procedures", "Judging", nioCore, nioPosix,
-    ], optimized: false),
+      "CScripts", "Environment", "Locks", "CanonicalJSON", "Operations", "Features", "Harness",
+      "SystemControl", "Configurations", "Applications", "Running", "AMQP", "Hosts", "Sockets",
+      "Systems", "RecordingProxy", "Store", "Report", "Program", "Installation", "Planning",
+      "RunFiles", "Execution", "Evidence", "Requests", "Procedures", "Judging", nioCore, nioPosix,
+    ], exclude: ["Assets"], optimized: false),
   module(
     .shell, "Sources/App/Series",
     [
@@ -642,11 +642,11 @@ let targets: [Target] = [
     .unit, "Tests/App/BugReportsTests",
     ["Environment", "Operations", "Harness", "Scenarios", "Planning", "BugReports"]),
   tests(
-    .unit, "Tests/App/RehearsalTests",
+    .unit, "Tests/App/Migration/RehearsalTests",
     [
-      "Environment", "CanonicalJSON", "Features", "Operations", "Harness", "Configurations",
+      "Environment", "CanonicalJSON", "Features", "Harness", "Configurations",
       "RecordingProxy", "Report", "Program", "Requests", "Procedures", "Rehearsal", "TestSupport",
-      "Evidence",
+      "Evidence", "Applications", "Store",
     ]),
   tests(
     .unit, "Tests/App/OracleTests",

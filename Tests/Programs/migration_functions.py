@@ -9,7 +9,7 @@ from pathlib import Path
 from single_node import installations
 
 PROGRAMS = Path(__file__).resolve().parent
-ASSETS = PROGRAMS.parents[1] / "Sources/App/Procedures/Assets"
+ASSETS = PROGRAMS.parents[1] / "Sources/App/Migration/Procedures/Assets"
 OLDEST, NEWEST = (3, 8), (99,)
 # The script calls these only from the first version on, and before the second.
 VERSIONS = {

@@ -19,7 +19,7 @@ from pathlib import Path
 import pika
 from local_cluster import start_cluster, wait_for
 
-ASSETS = Path(__file__).resolve().parents[2] / "Sources/App/Procedures/Assets"
+ASSETS = Path(__file__).resolve().parents[2] / "Sources/App/Migration/Procedures/Assets"
 NAMES = [f"q{number}" for number in range(4)]
 QUORUM = {"x-queue-type": "quorum"}
 

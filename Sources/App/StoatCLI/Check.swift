@@ -145,6 +145,7 @@ struct Check: AsyncParsableCommand {
     job.isVerbose = verbose
     job.functionNames = names
     job.fallback = checker.isEmpty ? model : nil
+    job.rehearsal = { [json] in try RehearsalConsole.check($0, asJSON: json) }
     var statuses: [Int32] = []
     await files.forEach(job.answer) { statuses.append($0.give()) }
     if let summary = BatchSummary(statuses) { Terminal.complain(summary.text) }

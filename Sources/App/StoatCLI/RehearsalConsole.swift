@@ -1,3 +1,4 @@
+import CanonicalJSON
 import Environment
 import Harness
 import Judging
@@ -52,19 +53,27 @@ struct RehearsalConsole: Sendable {
   private func summary(of result: RehearsalResult, _ plan: RehearsalPlan, in files: RehearsalFiles)
     -> String
   {
-    let failed = result.runs.filter { $0.trouble != nil }.map {
-      Block.section("Run with \($0.title)", $0.findings)
-    }
     let paths = [
       ("runbook", RehearsalFiles.runbookName), ("script", Procedure.scriptName),
       ("page", RehearsalFiles.pageName),
     ]
-    let blocks: [Block] =
-      [
-        .text(result.headline), .text(result.pauses), .text(plan.expiryWarning(after: result)),
-        .table(result.overview),
-      ] + failed
-      + [.facts(paths.map { ($0.0, .code(files.path($0.1))) })]
-    return Document("Rehearsal: " + result.subject, opening: blocks).text(Terminal.style)
+    let facts = Block.facts(paths.map { ($0.0, .code(files.path($0.1))) })
+    return result.summary(ending: [.text(plan.expiryWarning(after: result)), facts])
+  }
+
+  /// What `stoat check` says about a directory; nil if it is not that of a rehearsal.
+  static func check(_ directory: String, asJSON: Bool) throws -> (text: String, verdict: Verdict)? {
+    guard let result = try RehearsalFiles(at: directory)?.read() else { return nil }
+    return (asJSON ? result.json.text() : result.summary(), result.verdict)
+  }
+}
+
+extension RehearsalResult {
+  fileprivate func summary(ending: [Block] = []) -> String {
+    let details = runs.filter { $0.trouble != nil || !$0.account.notes.isEmpty }.map {
+      Block.section("Run with \($0.title)", $0.findings)
+    }
+    let blocks: [Block] = [.text(headline), .text(pauses), .table(overview)] + details + ending
+    return Document("Rehearsal: " + subject, opening: blocks).text(Terminal.style)
   }
 }

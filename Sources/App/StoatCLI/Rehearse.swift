@@ -21,8 +21,9 @@ struct Rehearse: AsyncParsableCommand {
       without faults, with a killed node, with a partition, and with two ways back. Writes \
       runbook.md and migrate.sh, the script that it ran. It never connects to your cluster.
 
-      Exit codes: 0 every run passed; 1 a confirmed message was lost, a step failed, or a queue \
-      ended with the wrong type or settings; 2 a run was inconclusive.
+      Exit codes: 0 every run passed; 1 a confirmed message was lost or expired, a step failed, a \
+      queue ended with the wrong type or settings, a node logged a crash, or the target version \
+      rejects rabbitmq.conf; 2 a run was inconclusive.
 
       Example:
         stoat rehearse --definitions definitions.json --target-version 4.2.5 --dry-run
@@ -100,6 +101,15 @@ struct Rehearse: AsyncParsableCommand {
       """, valueName: "pattern"))
   var retryQueues: [String] = []
 
+  @Option(
+    help: ArgumentHelp(
+      """
+      Findings that do not fail it, comma-separated: such as expired, or script-findings to resume \
+      the script with --accept. (default: none)
+      """, valueName: "findings"),
+    completion: .list(RehearsalInput.acceptableFindings))
+  var accept: [String] = []
+
   @Option(help: "Start no new runs after this duration, e.g. 10m. (default: no limit)")
   var budget: TimeSpan?
 
@@ -168,6 +178,7 @@ struct Rehearse: AsyncParsableCommand {
     input.groups = group
     input.ignoredQueues = ignoreQueues
     input.retryQueues = retryQueues
+    input.accepted = accept
     input.budget = budget?.duration
     (input.sample, input.rate, input.backlog) = (sample, rate, backlog)
     return input

@@ -2,6 +2,11 @@ extension ApplicationFinding.Kind {
   /// What is counted (nil for the program itself), and what happened to it.
   package var words: (unit: String?, event: String) {
     switch self {
+    case .stepFailed: (nil, "stopped")
+    case .wrongQueue: (nil, "left a queue that differs from the plan")
+    case .brokerCrashed: (nil, "met a crash that no fault explains")
+    case .notRehearsed: (nil, "was not fully tested")
+    case .droppedAtLimit: ("message", "dropped or dead-lettered at a limit")
     case .refused: ("request", "refused by the broker")
     case .lostWithoutConfirms: ("message", "lost without confirms")
     case .neverResent: ("message", "nacked or unconfirmed and never resent")
@@ -85,7 +90,8 @@ extension ApplicationFinding.Kind {
     case .deliveredTwice: "Make the consumer idempotent."
     case .staysClassic: "Declare it durable."
     case .refused, .checkFailed, .checkInconclusive, .unknownOutcome, .returned, .closed,
-      .notFollowed, .finished, .ignoredSIGTERM, .untested:
+      .notFollowed, .finished, .ignoredSIGTERM, .untested, .stepFailed, .wrongQueue, .brokerCrashed,
+      .notRehearsed, .droppedAtLimit:
       ""
     }
   }

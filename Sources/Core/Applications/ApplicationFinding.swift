@@ -6,6 +6,7 @@ package import Harness
 package struct ApplicationFinding: Hashable, Sendable, JSONRecord {
   /// The most serious first.
   package enum Kind: String, Sendable, CaseIterable {
+    case stepFailed = "step-failed"
     case refused
     case lostWithoutConfirms = "lost-without-confirms"
     case neverResent = "never-resent"
@@ -15,6 +16,7 @@ package struct ApplicationFinding: Hashable, Sendable, JSONRecord {
     case lostInDeadLettering = "lost-in-dead-lettering"
     case discarded, expired
     case deliveryLimit = "delivery-limit"
+    case droppedAtLimit = "dropped-at-limit"
     case deadLetterUnroutable = "dead-letter-unroutable"
     case returnedNeverResent = "returned-never-resent"
     case unroutable
@@ -24,8 +26,11 @@ package struct ApplicationFinding: Hashable, Sendable, JSONRecord {
     case stalled, exited
     case checkFailed = "check-failed"
     case declaresClassic = "declares-classic"
+    case wrongQueue = "wrong-queue"
+    case brokerCrashed = "broker-crashed"
     case unsupportedProtocol = "unsupported-protocol"
     case unsupported, starved
+    case notRehearsed = "not-rehearsed"
     case helperFailed = "helper-failed"
     case checkInconclusive = "check-inconclusive"
     case neverConnected = "never-connected"
@@ -109,11 +114,12 @@ extension ApplicationFinding.Kind {
     case .refused, .lostWithoutConfirms, .neverResent, .lostInFlight, .lostByEither, .lostTransient,
       .lostInDeadLettering, .discarded, .expired, .deliveryLimit, .deadLetterUnroutable,
       .returnedNeverResent, .unroutable, .neverConsumed, .neverReconnected, .neverConsumedAgain,
-      .stalled, .exited, .checkFailed, .declaresClassic:
+      .stalled, .exited, .checkFailed, .declaresClassic, .stepFailed, .droppedAtLimit, .wrongQueue,
+      .brokerCrashed:
       .invalid
     case .unsupported, .starved, .checkInconclusive, .neverConnected, .malformedFrames,
       .unknownOutcome, .unknownRecovery, .unknownHandling, .unsupportedProtocol, .helperFailed,
-      .untouched:
+      .untouched, .notRehearsed:
       .unknown
     case .deliveredTwice, .returned, .closed, .staysClassic, .notFollowed, .finished,
       .ignoredSIGTERM, .untested:
@@ -125,7 +131,25 @@ extension ApplicationFinding.Kind {
   package var preventsTest: Bool { self == .unsupported || self == .unsupportedProtocol }
 
   /// Whether it counts messages that are gone.
-  package var isLoss: Bool { verdict == .invalid && words.unit?.hasSuffix("message") == true }
+  package var isLoss: Bool {
+    switch self {
+    case .lostWithoutConfirms, .neverResent, .lostInFlight, .lostByEither, .lostTransient,
+      .lostInDeadLettering, .discarded, .expired, .deliveryLimit, .droppedAtLimit,
+      .deadLetterUnroutable, .returnedNeverResent, .unroutable:
+      true
+    default: false
+    }
+  }
+
+  /// Whether it is about the script or the nodes of a rehearsal, and not about a program.
+  package var isAboutMigration: Bool {
+    [.stepFailed, .wrongQueue, .brokerCrashed, .notRehearsed].contains(self)
+  }
+
+  /// The kinds that can fail a run of `stoat compare --app`.
+  package static let failingPrograms = allCases.filter {
+    $0.verdict == .invalid && !$0.isAboutMigration && $0 != .droppedAtLimit
+  }
 
   /// Its name in the findings of a night.
   package var signature: String { "app-" + rawValue }

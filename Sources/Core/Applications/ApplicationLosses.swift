@@ -15,6 +15,10 @@ package struct ApplicationLosses: Sendable {
     package let publishedAt: Instant
     /// Where its label is in apps/publishes.bin, for `LabelReader`.
     package let labelOffset: Int
+    package var isConfirmed = false
+    package var isByName = false
+    /// The queue that should have delivered it, which differs from `queue` for a dead letter.
+    package var lostIn = ""
   }
 
   /// Reads the label at an offset of apps/publishes.bin: a byte with its length, and its text.
@@ -27,22 +31,28 @@ package struct ApplicationLosses: Sendable {
   package let folding: FoldedHistory
   /// Nil under the rules of a release that did not follow dead letters.
   package private(set) var summary: ApplicationSummary?
+  /// Nil unless the run is part of a rehearsal.
+  package let migration: MigrationAudit?
 
   package init(_ history: MessageTrails, plan: TestPlan, labels: @escaping LabelReader) {
+    var plan = plan
+    plan.application?.options.accepted += history.record.migration?.accepted ?? []
     var judge = LossJudge(history, plan: plan, labels: labels)
     judge.judgeAll()
-    findings = judge.findings
+    migration = history.record.migration.map { MigrationAudit($0, history) }
+    findings = judge.findings + (migration?.findings ?? [])
     explained = judge.explained
     missing = judge.missing
     folding = judge.folding
     programs = history.record.programs
     if plan.criteria.rules >= .account {
       let audit = BacklogAudit(history, walk: judge.walk, plan: plan)
-      audit.judge(adding: &findings)
+      // Stoat's generated consumers keep a backlog on purpose.
+      if history.record.migration?.hasOwnClients != true { audit.judge(adding: &findings) }
       summary = ApplicationSummary(
         retried: history.trails.count(where: \.wasRetried) + judge.retriedByCopy,
         backlogs: audit.backlogs,
-        owners: history.record.owners)
+        owners: history.record.owners, isOfMigration: migration != nil)
       includeGaps(of: history)
     }
     findings.removeAll { $0.program >= programs.count }
@@ -80,5 +90,18 @@ package struct ApplicationLosses: Sendable {
           programs[program].longestRecovery, trail.publishedAt - start)
       }
     }
+  }
+}
+
+extension ApplicationLosses.MissingMessage {
+  init(
+    _ trail: MessageTrail, finding: ApplicationFinding.Kind?, lostIn: QueueID,
+    in history: MessageTrails
+  ) {
+    self.init(
+      finding: finding, publisher: history.program(of: trail.id.client),
+      queue: history.name(of: trail.queue), publishedAt: trail.publishedAt,
+      labelOffset: trail.facts?.labelOffset ?? 0, isConfirmed: trail.isConfirmed,
+      isByName: trail.facts?.isByName == true, lostIn: history.name(of: lostIn))
   }
 }

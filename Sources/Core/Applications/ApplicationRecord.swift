@@ -34,6 +34,8 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
     package let isAtLeastOnce: Bool
     /// Why it may have other targets.
     package var doubt: String?
+    /// Whether a shovel moves every message of the queue there.
+    package var isShovel = false
 
     package init(queue: QueueID, targets: [QueueID], isAtLeastOnce: Bool, doubt: String?) {
       self.queue = queue
@@ -47,10 +49,12 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
     )
 
     package static let codec = JSONCodec<Self>.object { field in
-      try Self(
+      var hop = try Self(
         queue: field("queue", \.queue, id), targets: field("targets", \.targets, .list(id)),
         isAtLeastOnce: field("at_least_once", \.isAtLeastOnce, .bool),
         doubt: field("doubt", \.doubt, .optional(.string), omitting: nil))
+      hop.isShovel = try field("shovel", \.isShovel, .bool, omitting: false)
+      return hop
     }
   }
 
@@ -72,7 +76,7 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
   package static let path = "apps/record.json"
 
   /// Version 1 knows nothing of dead letters, and has shorter entries in apps/publishes.bin.
-  /// Version 3 has more kinds of findings.
+  /// Version 3 has more kinds of findings. Version 4 is that of a rehearsal.
   package private(set) var version: Int64 = 3
   package var programs: [Program] = []
   /// For each client of the history, its program, `drain` or `helper`.
@@ -87,6 +91,10 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
   package var declaredAt: [Instant] = []
   package var boundAt: [Instant] = []
   package var terminations: [Termination] = []
+  /// Nil unless the run is part of a rehearsal.
+  package var migration: MigrationRecord? {
+    didSet { if migration != nil { version = 4 } }
+  }
 
   package init() {}
 
@@ -99,17 +107,18 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
     formats[Int(record.version) - 1].write(record)
   } read: { reader in
     let version = reader.value["version"]
-    return try formats[version == 1 ? 0 : version == 2 ? 1 : 2].read(reader)
+    return try formats[[1, 2, 4].first { version == .integer(Int64($0)) }.map { $0 - 1 } ?? 2].read(
+      reader)
   }
 
   /// Small enough to be added up.
   static let count = JSONCodec<Int>.integer(in: 0...1 << 40)
 
-  private static let instant = JSONCodec<Instant>(
+  static let instant = JSONCodec<Instant>(
     write: { .integer($0.nanoseconds) },
     read: { Instant(nanoseconds: try $0.integer(in: 0...Int64.max)) })
 
-  private static let formats = [1, 2, 3].map(format)
+  private static let formats = [1, 2, 3, 4].map(format)
 
   private static func format(version: Int64) -> JSONCodec<Self> {
     .object(StoredFormat("stoat-application", version: version)) { field in
@@ -127,6 +136,7 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
       record.declaredAt = try field("queues_declared_ns", \.declaredAt, .list(instant))
       record.boundAt = try field("queues_bound_ns", \.boundAt, .list(instant))
       record.terminations = try field("terminations", \.terminations, .list(.record))
+      if version > 3 { record.migration = try field("migration", \.migration, .optional(.record)) }
       return record
     }
   }

@@ -7,6 +7,7 @@ package struct ApplicationSummary: Hashable, Sendable, JSONRecord {
   package let backlogs: [Backlog]
   /// As `ApplicationRecord.owners`.
   package let owners: [Int]
+  package var isOfMigration = false
 
   package var backlog: Int { backlogs.reduce(0) { $0 + $1.count } }
 
@@ -14,6 +15,7 @@ package struct ApplicationSummary: Hashable, Sendable, JSONRecord {
     try Self(
       retried: field("retried", \.retried, .count),
       backlogs: field("backlogs", \.backlogs, .list(.record)),
-      owners: field("client_programs", \.owners, .list(.count)))
+      owners: field("client_programs", \.owners, .list(.count)),
+      isOfMigration: field("migration", \.isOfMigration, .bool, omitting: false))
   }
 }

@@ -28,6 +28,9 @@ struct DeadLetterWalk {
     case unknown(String)
     /// It should have been in this queue.
     case missing(Stay)
+
+    var isConsumed: Bool { if case .consumed = self { true } else { false } }
+    var isDropped: Bool { if case .dropped = self { true } else { false } }
   }
 
   private enum Departure {
@@ -125,8 +128,25 @@ struct DeadLetterWalk {
       return end
     }
     let isSeenLater = trail.later.contains { $0.queue != queue && $0.deliveredAt >= stay.since }
-    guard mayOverflow(queue) || (isSeenLater && stay.isFirst) else { return .missing(stay) }
+    let isShovelled = hops(of: trail).contains { $0.queue == queue && $0.isShovel }
+    guard mayOverflow(queue) || (isSeenLater && stay.isFirst) || isShovelled else {
+      return .missing(stay)
+    }
     return leave(trail, stay, by: .other, at: stay.enteredAt)
+  }
+
+  /// Why a message reached a dead-letter queue instead of its own consumers, which never turned it
+  /// down; nil if it did not.
+  func diversion(of trail: MessageTrail) -> (kind: ApplicationFinding.Kind, text: String)? {
+    guard !trail.first.isAcked, !trail.wasDiscarded, trail.first.state != .requeued,
+      history.uses[trail.queue]?.consumers.isEmpty == false, let later = trail.later.first,
+      !hops(of: trail).contains(where: { $0.queue == trail.queue && $0.isShovel })
+    else { return nil }
+    let ttl = timeToLive(of: trail, in: Self.firstStay(of: trail))
+    let target = history.name(of: later.queue)
+    return trail.publishedAt + ttl <= later.deliveredAt
+      ? (.expired, "waited for over \(ttl.written), and was dead-lettered to \(target)")
+      : (.droppedAtLimit, "was dead-lettered to \(target), although no consumer rejected it")
   }
 
   private mutating func leave(

@@ -52,6 +52,8 @@ struct LossJudge {
   }
 
   private var followsDeadLetters: Bool { history.record.version > 1 }
+  /// A message that its queue's limits may have dropped is then a loss, whatever removed it.
+  private var isMigration: Bool { history.record.migration != nil }
 
   mutating func judgeAll() {
     var received: Set<UInt64> = []
@@ -88,7 +90,12 @@ struct LossJudge {
   private mutating func judge(
     _ trail: MessageTrail, _ end: DeadLetterWalk.End, _ resend: ResendIndex.Answer
   ) {
-    if end.isConsumed { return }
+    // Stoat's generated clients never resend.
+    if history.record.migration?.hasOwnClients == true, !trail.isConfirmed { return }
+    if end.isConsumed {
+      guard isMigration, let (kind, text) = walk.diversion(of: trail) else { return }
+      return add(kind, trail, of: consumer(of: trail, in: trail.queue), text)
+    }
     // Nothing shows that such a message ever entered its queue.
     if followsDeadLetters, !trail.isConfirmed, !trail.wasSeen, let facts = trail.facts,
       facts.awaitsConfirm || wasNearFault(trail) || !end.isDropped
@@ -162,9 +169,13 @@ struct LossJudge {
         .lostInDeadLettering, trail, of: consumer(of: trail, in: queue),
         "was dead-lettered during a node failure, and never arrived in \(history.name(of: queue))")
     } else if !isNacked, let limit = limit(of: trail, in: stay, until: drainedAt) {
-      explained[trail.id] = ExemptionCount(limit, count: 1, hasEvidence: trail.isDeadLettered)
+      let isLost = isMigration && trail.isConfirmed
+      explained[trail.id] = ExemptionCount(
+        limit, count: 1, hasEvidence: trail.isDeadLettered || isLost)
       if !trail.isDeadLettered {
-        add(.unknownOutcome, trail, "is gone, and possibly \(limit.coverage.cause)")
+        add(
+          isLost ? .droppedAtLimit : .unknownOutcome, trail,
+          "is gone, and possibly \(limit.coverage.cause)")
       }
     } else if !isNacked, let expiry = expiry(of: queue),
       history.idleness.wasIdle(queue, for: expiry, after: trail.publishedAt, until: drainedAt)
@@ -185,7 +196,7 @@ struct LossJudge {
   ) {
     let isQuorum = history.header.queues.first { $0.id == queue }?.kind == .quorum
     let isCertain =
-      followsDeadLetters && isQuorum && queue == trail.queue
+      followsDeadLetters && (isQuorum || isMigration) && queue == trail.queue
       && lastSurvivals[queue] ?? .zero <= trail.publishedAt
     explained[trail.id] = ExemptionCount(.transientQueue, count: 1, hasEvidence: isCertain)
     add(
@@ -288,7 +299,7 @@ struct LossJudge {
       explained[trail.id] = ExemptionCount(.transientMessages, count: 1, hasEvidence: false)
       add(.unknownOutcome, trail, "is gone; its transient exchange may have lost its bindings")
     } else {
-      list(trail, as: nil)
+      list(trail, as: nil, lostIn: stay.queue)
     }
   }
 
@@ -368,16 +379,9 @@ struct LossJudge {
     if kind.verdict != .valid { list(trail, as: kind) }
   }
 
-  private mutating func list(_ trail: MessageTrail, as kind: ApplicationFinding.Kind?) {
-    missing.append(
-      .init(
-        finding: kind, publisher: history.program(of: trail.id.client),
-        queue: history.name(of: trail.queue), publishedAt: trail.publishedAt,
-        labelOffset: trail.facts?.labelOffset ?? 0))
+  private mutating func list(
+    _ trail: MessageTrail, as kind: ApplicationFinding.Kind?, lostIn: QueueID? = nil
+  ) {
+    missing.append(.init(trail, finding: kind, lostIn: lostIn ?? trail.queue, in: history))
   }
-}
-
-extension DeadLetterWalk.End {
-  fileprivate var isConsumed: Bool { if case .consumed = self { true } else { false } }
-  fileprivate var isDropped: Bool { if case .dropped = self { true } else { false } }
 }

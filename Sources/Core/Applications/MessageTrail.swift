@@ -9,8 +9,8 @@ struct MessageTrail: Sendable {
 
     let queue: QueueID
     var state = State.unseen
-    /// Whether any delivery was acked, and whether Stoat's drain was the first to do so.
-    var isAcked = false
+    /// How many deliveries were acked, and whether Stoat's drain was the first to do so.
+    var acks: UInt8 = 0
     var isDrained = false
     /// The command that last received it.
     var consumer: UInt8?
@@ -22,6 +22,8 @@ struct MessageTrail: Sendable {
     var session = SessionID(.max)
     var deliveredAt = Instant.zero
     var settledAt = Instant.zero
+
+    var isAcked: Bool { acks > 0 }
   }
 
   /// How its publish ended.

@@ -298,7 +298,7 @@ package struct MessageTrails: Sendable {
         owner != record.drain && lastPublishes[owner] < visit.deliveredAt
       if !visit.isAcked { visit.isDrained = owner == record.drain }
       visit.state = .acked
-      visit.isAcked = true
+      if visit.acks < .max { visit.acks += 1 }
       trails[position].ackedReceipt = trails[position].ackedReceipt ?? delivery.receipt
       if owner != record.drain { uses[queue, default: QueueUse()].lastAck = at }
     case .discard:

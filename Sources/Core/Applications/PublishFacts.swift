@@ -44,6 +44,8 @@ package struct PublishFacts: Hashable, Sendable {
   package var isTransient = false
   package var passedTransientExchange = false
   package var isMandatory = false
+  /// Whether it went through the default exchange. Only version 4 has this.
+  package var isByName = false
   package var unrouted: Unrouted?
 
   package init() {}
@@ -75,6 +77,7 @@ package struct PublishFacts: Hashable, Sendable {
       if version > 1 {
         facts.unrouted = Unrouted(rawValue: UInt8(flags >> 3 & 3))
         facts.isMandatory = flags & 32 != 0
+        facts.isByName = flags & 64 != 0
         facts.messageIDDigest = word(3)
         facts.correlationDigest = word(4)
         facts.contentDigest = word(5)
@@ -96,7 +99,7 @@ package struct PublishFacts: Hashable, Sendable {
     }
     let flags: UInt64 =
       (awaitsConfirm ? 1 : 0) | (isTransient ? 2 : 0) | (passedTransientExchange ? 4 : 0)
-      | (isMandatory ? 32 : 0)
+      | (isMandatory ? 32 : 0) | (isByName ? 64 : 0)
     append(message.rawValue)
     append(bodyDigest)
     append(UInt64(expiration) << 8 | UInt64(unrouted?.rawValue ?? 0) << 3 | flags)

@@ -58,7 +58,7 @@ package struct ClusterMonitor: Sendable {
       partitioned = anyPartition
       events.append(BrokerEvent(kind: anyPartition ? .partitioned : .healed))
     }
-    await events.append(contentsOf: queueChanges())
+    if !queues.isEmpty { await events.append(contentsOf: queueChanges()) }
     return events.map { .broker($0) }
   }
 

@@ -27,6 +27,8 @@ package struct RunExecutor: Sendable {
   package var hasOperator = false
   /// Nil if no queue drops messages, and on an attached cluster, where Stoat uses no exchange.
   package var witnesses: DropWitnessPlan?
+  /// Takes the place of the plan's load and schedule; the load ends when it returns.
+  package var script: (@Sendable (ScriptedFaults) async throws -> Void)?
   package let changes = SetupChangeLog()
 
   /// Makes the pool of the run's clients; every event of the history has to go to `sink`.

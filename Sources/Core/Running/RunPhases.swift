@@ -133,6 +133,11 @@ struct RunPhases: Sendable {
       ignoresPartitions: plan.cluster.partitionHandling == .ignore,
       recordsElections: plan.allGroups.contains { $0.traffic.bursts != nil },
       onRejection: { rejection.record($0) })
+    if let script = executor.script {
+      try await script(ScriptedFaults(injector))
+      try await pool.enter(.recovery)
+      return []
+    }
     try await withThrowingTaskGroup(of: Void.self) { group in
       group.addTask {
         await injector.run(plan.schedule)
@@ -337,8 +342,10 @@ struct RunPhases: Sendable {
 
   private func monitor() async throws -> [String]? {
     guard let inspected = executor.system as? any QueueInspection else { return nil }
+    // A script replaces the queues, so their leaders say nothing about failures.
+    let queues = executor.script == nil ? plan.queueDescriptions : []
     var monitor = ClusterMonitor(
-      system: inspected, queues: plan.queueDescriptions, states: states, lost: lost)
+      system: inspected, queues: queues, states: states, lost: lost)
     while true {
       for event in await monitor.poll() { pool.observe(event) }
       try await clock.sleep(for: executor.polling.monitor)

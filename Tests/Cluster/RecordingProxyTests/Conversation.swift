@@ -116,17 +116,31 @@ final class Conversation {
       FaultEvent(fault: FaultID(0), name: fault, stage: .began, nodes: [node], detail: ""))
   }
 
+  /// Makes it a run of a rehearsal, whose only step begins now.
+  func migrate(hasOwnClients: Bool = false, accepting accepted: [String] = []) {
+    run.migration = MigrationRecord(hasOwnClients: hasOwnClients, accepted: accepted)
+    let step = MigrationRecord.Step("move", at: run.now)
+    run.migration?.steps = [step]
+    run.scriptPrefix = "migration."
+    wait(1)
+  }
+
   func failNode() { run.emit(.broker(BrokerEvent(kind: .nodeDown, node: NodeID(1)))) }
 
-  /// The content as a dead letter from this queue.
-  static func deadLetter(_ content: [UInt8], from queue: String = "q") throws -> [UInt8] {
+  /// The content as a dead letter from this queue, or as a shovel has moved it from there.
+  static func deadLetter(_ content: [UInt8], from queue: String = "q", isShovelled: Bool = false)
+    throws -> [UInt8]
+  {
     var splitter = FrameSplitter()
     var properties = BasicProperties.persistent
     try splitter.split(content) { bytes, frame in
       guard frame.type == FrameType.header else { return }
       properties.headers = try? RawContentHeader(bytes, frame).headers
     }
-    properties.headers?["x-death"] = .array([.table(["queue": .longString(LongString(queue))])])
+    let name = FieldValue.longString(LongString(queue))
+    properties.headers?[isShovelled ? "x-shovelled" : "x-death"] = .array([
+      .table(isShovelled ? ["src-queue": name] : ["queue": name])
+    ])
     return try Self.content("letter", properties)
   }
 
@@ -180,7 +194,7 @@ final class Conversation {
     result = judge.conclude().run
     let lost = total(.lost)
     return Dictionary(
-      uniqueKeysWithValues: attribution.findings.map { ($0.kind.rawValue, $0.count) }
-        + (lost > 0 ? [("broker", lost)] : []))
+      (result?.application?.findings ?? []).map { ($0.kind.rawValue, $0.count) }
+        + (lost > 0 ? [("broker", lost)] : []), uniquingKeysWith: +)
   }
 }

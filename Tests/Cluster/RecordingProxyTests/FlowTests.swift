@@ -199,10 +199,10 @@ import Testing
 
   @Test func everyFindingAboutTheApplicationCanBeAccepted() {
     let others: [ApplicationFinding.Kind] = [
-      .lostByEither, .unsupported, .unsupportedProtocol, .malformedFrames,
+      .lostByEither, .unsupported, .unsupportedProtocol, .malformedFrames, .droppedAtLimit,
     ]
     let kinds = ApplicationFinding.Kind.allCases.filter {
-      $0.verdict != .valid && !others.contains($0)
+      $0.verdict != .valid && !others.contains($0) && !$0.isAboutMigration
     }
     #expect(Set(kinds.map(\.rawValue)) == Set(ApplicationOptions.acceptableFindings))
   }

@@ -53,9 +53,31 @@ private struct RehearsalDirectory {
     #expect(log.contains("== step upgrade-") == RehearsalDirectory.hasCondaForge, "\(log)")
     #expect(try await directory.stoat("bundle", path, "bundle.tar.gz").succeeded)
     #expect(try await directory.stoat("verify", "bundle.tar.gz").succeeded)
-    #expect(
-      try await directory.stoat("check", "bundle.tar.gz").errors.contains("a bundle of a rehearsal")
-    )
+    for checked in ["bundle.tar.gz", path + "/run-1"] {
+      #expect(try await directory.stoat("check", checked).succeeded)
+    }
+  }
+
+  @Test func aSettingThatTheTargetRejectsFailsBeforeAnyRun() async throws {
+    let directory = try RehearsalDirectory()
+    try directory.scratch.write(
+      "rabbitmq.conf",
+      """
+      cluster_formation.randomized_startup_delay_range.min = 5
+      ssl_options.certfile = /nowhere/server.pem
+      default_pass = TOPSECRET
+      other_plugin.mode = fast
+      """)
+    let result = try await directory.stoat(
+      "rehearse", "--definitions", "export.json", "--rabbitmq-conf", "rabbitmq.conf", "--route",
+      "blue-green", "--target-version", RehearsalDirectory.hasCondaForge ? "4.2.5" : "4.0.5")
+    let (path, json) = try directory.record(in: "runs")
+    #expect(result.ending == .exited(1) && json["runs"] == [], "\(result.output)\(result.errors)")
+    let rejected = try JSONReader(json, path: "").member("rejected_settings").array()
+    #expect(try rejected.map { try $0.string().hasSuffix("delay_range.min") } == [true])
+    #expect(json.text().contains("not validate these settings: other_plugin.mode."))
+    #expect(!(json.text() + result.output + result.errors).contains("TOPSECRET"))
+    #expect(try await directory.stoat("verify", path).succeeded)
   }
 }
 
@@ -101,6 +123,13 @@ private struct RehearsalDirectory {
 }
 
 @Suite struct BadProcedureTests {
+  @Test(.enabled(if: RehearsalDirectory.hasCondaForge))
+  func theReleasedScriptFailsAtAFullQueue() async throws {
+    try await expectProgram(
+      "Tests/Programs/rehearsal_hazards.py", ["released", "full-queue"],
+      prints: "ok: caught full-queue")
+  }
+
   @Test func aScriptThatForgetsARetryQueueIsCaught() async throws {
     try await expectProgram(
       "Tests/Programs/bad_procedures.py", [RehearsalDirectory.source, "retry"],

@@ -135,7 +135,7 @@ extension RunResult {
   fileprivate var heldSignatures: [FindingSignature] {
     var found =
       judgement.application == nil
-      ? [] : ApplicationFinding.Kind.allCases.filter { $0.verdict == .invalid }.map(signature)
+      ? [] : ApplicationFinding.Kind.failingPrograms.map(signature)
     let guarantees = self.guarantees
     for type in queueTypes {
       for guarantee in guarantees {

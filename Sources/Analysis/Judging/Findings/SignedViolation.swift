@@ -83,7 +83,7 @@ private struct QueueCrashes {
 
   init(_ run: RunResult) {
     let names = run.queues.map(\.description.name)
-    for event in run.unexplainedCrashEvents {
+    for event in run.timeline.unexplainedCrashEvents {
       guard let crash = BrokerCrash(event) else { continue }
       let words = event.detail.split { !$0.isLetter && !$0.isNumber && !".-".contains($0) }
       crashes.append((crash: crash, queues: names.filter { words.contains($0[...]) }))
@@ -101,15 +101,15 @@ private struct QueueCrashes {
   }
 }
 
-extension RunResult {
+extension RunTimeline {
   /// The log entries of the crashes that the faults do not explain.
   package var unexplainedCrashEvents: [BrokerEvent] {
-    let faults = timeline.faults.map(\.event).filter { $0.stage == .began }
+    let faults = faults.map(\.event).filter { $0.stage == .began }
     let hasDamagedDisk = faults.contains { FaultKind(rawValue: $0.name)?.damagesDisk == true }
-    let isDisturbed = !faults.isEmpty || timeline.hasOwnTrouble
-    return timeline.brokerEvents.filter { record in
+    let isDisturbed = !faults.isEmpty || hasOwnTrouble
+    return brokerEvents.filter { record in
       guard let crash = BrokerCrash(record.event) else { return false }
-      if let effects = timeline.effects { return !crash.isExplained(record, by: effects) }
+      if let effects { return !crash.isExplained(record, by: effects) }
       return !isDisturbed
         || !crash.isExplainedByFaults(report: record.event.detail, hasDamagedDisk: hasDamagedDisk)
     }.map(\.event)

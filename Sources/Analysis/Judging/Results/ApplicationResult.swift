@@ -1,6 +1,7 @@
 package import Applications
 package import CanonicalJSON
 package import Harness
+import Environment
 import Operations
 import Scans
 
@@ -35,17 +36,40 @@ package struct ApplicationResult: Hashable, Sendable, JSONRecord {
   }
 }
 
+extension ApplicationResult {
+  /// A rehearsal also fails on each kind of crash that its faults and upgrades do not explain.
+  init(_ losses: ApplicationLosses, timeline: RunTimeline) {
+    var crashes: [ApplicationFinding] = []
+    if let record = losses.migration?.record {
+      let texts = timeline.unexplainedCrashEvents.compactMap { BrokerCrash($0)?.outlined.text }
+      crashes = texts.uniqued().map { text in
+        var crash = ApplicationFinding(
+          ofMigration: .brokerCrashed, "a node logged a crash: " + text)
+        crash.isAccepted = record.accepted.contains(crash.kind.rawValue)
+        return crash
+      }
+    }
+    self.init(
+      programs: losses.programs, findings: losses.findings + crashes, summary: losses.summary)
+  }
+}
+
 extension ApplicationFinding {
   /// Such as `program 1 had 12 messages lost without confirms`.
   package var clause: String { clause(naming: "program \(program + 1)") }
 
-  /// The same with the program's name.
+  /// As `RunJudgement.doubts` has it.
+  package var doubt: String { "\(clause) (\(example))" }
+
+  /// The clause with the program's name.
   package func clause(in result: ApplicationResult?) -> String {
     result.map { clause(naming: $0.label(of: program)) } ?? clause
   }
 
-  private func clause(naming subject: String) -> String {
+  /// The same with any subject.
+  package func clause(naming subject: String) -> String {
     let words = kind.words
+    if kind.isAboutMigration { return "the migration " + words.event }
     if kind == .unsupportedProtocol { return "a command " + words.event }
     if kind == .helperFailed { return "a helper or generator " + words.event }
     if kind == .checkFailed || kind == .checkInconclusive { return "the check " + words.event }
@@ -64,7 +88,7 @@ extension RunJudgement {
     // A missing feature is the reason for all else.
     let unknown = application.findings(.unknown)
     if unknown.first?.kind.preventsTest == true { doubts = [] }
-    doubts += unknown.map { "\($0.clause) (\($0.example))" }
+    doubts += unknown.map(\.doubt)
     let followed = queues.compactMap { $0.count(.attempts) }.reduce(0, +)
     if followed < ApplicationPlan.fewestMessages {
       doubts.append(

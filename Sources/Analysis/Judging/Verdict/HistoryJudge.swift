@@ -119,7 +119,7 @@ package struct HistoryJudge: Sendable {
     if isSplit { return }
     if !isOnlyTraffic {
       // Many queues fill the timeline before the logs are read. Other plans keep their results.
-      timeline.observe(events, keepsLogLines: !plan.groups.isEmpty)
+      timeline.observe(events, keepsLogLines: !plan.groups.isEmpty || attribution?.migration != nil)
       destroyed.observe(events)
       faults.observe(events)
     }
@@ -190,9 +190,7 @@ package struct HistoryJudge: Sendable {
     if plan.needsEveryFault { run.requireEveryFault() }
     run.restoreHoldClaims(of: plan)
     run.requireGroupMinimums(of: plan)
-    run.application = attribution.map {
-      ApplicationResult(programs: $0.programs, findings: $0.findings, summary: $0.summary)
-    }
+    run.application = attribution.map { ApplicationResult($0, timeline: timeline) }
     run.require(traffic.conclude(), untouched: traffic.untouchedQueues)
     return Judged(
       run: run, plan: plan, isPlanKnown: isPlanKnown, header: header, length: last - .zero,

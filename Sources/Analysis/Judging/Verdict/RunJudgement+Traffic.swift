@@ -1,3 +1,4 @@
+import Applications
 import Harness
 package import Operations
 
@@ -42,7 +43,8 @@ extension RunJudgement {
   /// Whether a fault tested the application. One that falls between two bursts still tests its
   /// recovery, if another of the same kind met traffic. Rules before version 4 compare no flows.
   package func isTested(by fault: FaultTraffic) -> Bool {
-    if fault.isMet { return true }
+    // A rehearsal aims its faults at the script, which may have paused all clients.
+    if fault.isMet || application?.summary?.isOfMigration == true { return true }
     guard timeline.effects != nil, FaultKind(rawValue: fault.name)?.has(.interruptsProgram) == false
     else { return false }
     return traffic.contains { $0.name == fault.name && $0.isMet }

@@ -23,6 +23,13 @@ package struct CheckJob: Sendable {
     case answerAll
     /// Whether it is linearizable.
     case general(GeneralHistoryCheck)
+
+    fileprivate var isOfWholeRun: Bool {
+      switch self {
+      case .report, .answerAll: true
+      case .answer, .general: false
+      }
+    }
   }
 
   private let task: Task
@@ -42,6 +49,10 @@ package struct CheckJob: Sendable {
   /// Checks a history file that the queue checkers refuse because it is not about a queue.
   package var fallback: GeneralHistoryCheck?
 
+  /// Checks the directory of a rehearsal, and returns nil for any other.
+  package var rehearsal: @Sendable (String) throws -> (text: String, verdict: Verdict)? = { _ in nil
+  }
+
   package init(_ task: Task, style: TerminalStyle) {
     self.task = task
     self.style = style
@@ -52,7 +63,7 @@ package struct CheckJob: Sendable {
     var answer = CheckAnswer()
     var opened: HistoryArgument?
     do {
-      let input = try HistoryArgument(path)
+      let input = try HistoryArgument(path, acceptsRehearsal: true)
       opened = input
       if updates, input.isBundle {
         throw CommandFailure.usage(
@@ -73,6 +84,14 @@ package struct CheckJob: Sendable {
   }
 
   private func verdict(on input: HistoryArgument, _ answer: inout CheckAnswer) throws -> Verdict {
+    if input.isRun, let (text, verdict) = try rehearsal(input.location) {
+      if updates || explains || !task.isOfWholeRun {
+        throw CommandFailure.usage(
+          "\(input.name) is a rehearsal; for these options, name one of its runs, such as run-1")
+      }
+      answer.text.append(text)
+      return verdict
+    }
     do {
       switch task {
       case .report: return try report(input, &answer)

@@ -14,14 +14,14 @@ package struct HistoryArgument: Sendable {
   package let isRun: Bool
 
   /// Unpacks a bundle. A stream is left unread, since it can be read only once.
-  package init(_ given: String) throws {
+  package init(_ given: String, acceptsRehearsal: Bool = false) throws {
     let path = (Paths.isDirectory(given) ? JepsenStore.history(in: given) : nil) ?? given
     name = path
     if StreamSpool.isStream(path) {
       location = path
       isRun = false
     } else {
-      let opened = try BundleAccess.open(path)
+      let opened = try BundleAccess.open(path, acceptsRehearsal: acceptsRehearsal)
       location = opened
       isRun = Paths.isDirectory(opened)
     }

@@ -18,11 +18,11 @@ package enum BundleAccess {
   ///
   /// Throws a `CommandFailure` with exit code 65 if the archive is refused or its files differ from
   /// its manifest. Results and signature are not checked.
-  package static func open(_ path: String) throws -> String {
+  package static func open(_ path: String, acceptsRehearsal: Bool = false) throws -> String {
     guard isBundle(path) else { return path }
     let scratch = try ScratchSpace.make()
     do {
-      return try unpack(path, into: scratch).path
+      return try unpack(path, into: scratch, acceptsRehearsal: acceptsRehearsal).path
     } catch {
       ScratchSpace.remove(scratch)
       throw error
@@ -30,7 +30,9 @@ package enum BundleAccess {
   }
 
   /// Unpacks and checks a bundle in an empty directory.
-  static func unpack(_ path: String, into scratch: String) throws -> RunDirectory {
+  static func unpack(_ path: String, into scratch: String, acceptsRehearsal: Bool = false) throws
+    -> RunDirectory
+  {
     let run = try RunBundle.unpack(path, into: scratch)
     if RunBundle.isNight(run) || AssessmentFiles(at: run.path) != nil {
       throw CommandFailure(
@@ -38,14 +40,18 @@ package enum BundleAccess {
         "\(path): a bundle of \(RunBundle.isNight(run) ? "a night" : "an assessment"), not of a "
           + "run; extract it with tar and name one of its runs")
     }
-    if Paths.isFile("\(run.path)/\(RunCollection.rehearsalRecord)") {
+    let isRehearsal = Paths.isFile("\(run.path)/\(RunCollection.rehearsalRecord)")
+    if isRehearsal, !acceptsRehearsal {
       throw CommandFailure(
         ExitStatus.corrupt,
-        "\(path): a bundle of a rehearsal, not of a run; stoat verify checks its histories")
+        "\(path): a bundle of a rehearsal; extract it with tar and name one of its runs"
+      )
     }
     let problem: String?
     do {
-      problem = try RunManifest(in: run)?.differences(in: run, isBundle: true).first?.description
+      problem = try RunManifest(in: run, format: isRehearsal ? .rehearsal : .run)?.differences(
+        in: run, isBundle: true
+      ).first?.description
     } catch {
       problem = "\(error)"
     }

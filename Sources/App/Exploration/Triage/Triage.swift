@@ -18,7 +18,7 @@ struct Triage {
   func apply(to findings: [TrialFinding]) -> [TrialFinding] {
     if run.identity.isOwnBroker || findings.isEmpty { return findings }
     let names = plan.queues.map(\.name)
-    let reports = run.unexplainedCrashEvents.compactMap { CrashReport($0, queues: names) }
+    let reports = run.timeline.unexplainedCrashEvents.compactMap { CrashReport($0, queues: names) }
     return Self.grouping(findings, by: reports).map { finding in
       func match(_ queues: [String]) -> KnownMatch {
         KnownMatch(finding, version: run.identity.systemVersion) {

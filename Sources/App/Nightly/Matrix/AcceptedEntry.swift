@@ -12,7 +12,7 @@ struct AcceptedEntry {
   static let keys = ["queue-type", "guarantee", "crash", "finding", "reason", "expires"]
   static let guarantees =
     Guarantee.allCases.map(\.rawValue) + [FindingSignature.expectation]
-    + ApplicationFinding.Kind.allCases.filter { $0.verdict == .invalid }.map(\.signature)
+    + ApplicationFinding.Kind.failingPrograms.map(\.signature)
 
   private(set) var finding = AcceptedFinding(reason: "")
   private(set) var options: [MatrixValue] = []

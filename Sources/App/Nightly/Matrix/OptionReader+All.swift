@@ -43,6 +43,7 @@ extension OptionReader<RehearsalInput> {
         .list("group", \.groups),
         .list("ignore-queues", \.ignoredQueues),
         .list("retry-queues", \.retryQueues),
+        .list("accept", \.accepted),
         .value("budget", \.budget, OptionText.duration),
         .value("sample", \.sample, OptionText.integer),
         .value("rate", \.rate, OptionText.integer),

@@ -130,6 +130,12 @@ extension RunOutcome {
         }
       }
     }
+    let settings = FindingSignature(queueType: nil, guarantee: "migration-settings")
+    if !result.rejectedSettings.isEmpty {
+      findings.append(RunFinding(settings, detail: result.headline))
+    } else if !result.isOfFirstFormat {
+      held.append(settings)
+    }
     inconclusive =
       result.runs.lazy.flatMap(\.account.doubts).first
       ?? (result.verdict == .unknown ? result.headline : nil)

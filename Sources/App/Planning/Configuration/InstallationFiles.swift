@@ -13,6 +13,11 @@ package struct InstallationFiles {
 
   package init(_ choice: ConfigurationChoice) throws { texts = try ConfigurationTexts(choice) }
 
+  /// Nil if rabbitmq.conf cannot be read; planning reports why.
+  package var nodeFiles: NodeFiles? {
+    try? NodeFiles(conf: texts.conf, advanced: nil, plugins: [], nodes: Scenario.usualNodes)
+  }
+
   /// Nil without definitions. `name` replaces that of their file in messages.
   package func inventory(
     named name: String?, fallback: BrokerRelease?, target: BrokerRelease?,
@@ -23,9 +28,7 @@ package struct InstallationFiles {
     guard var definitions = texts.definitions else { return nil }
     definitions.name = name ?? definitions.name
     let clock = MonotonicClock()
-    // Planning reports what is wrong with these files.
-    let nodes = try? NodeFiles(
-      conf: texts.conf, advanced: nil, plugins: [], nodes: Scenario.usualNodes)
+    let nodes = nodeFiles
     var inventory = try ScenarioFile.readable { () throws(DocumentError) in
       try QueueInventory(
         definitions, fallback: fallback, target: target,

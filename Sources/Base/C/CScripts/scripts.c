@@ -16,47 +16,51 @@ static const unsigned char dashboard_script[] = {
 };
 
 static const unsigned char migration_functions[] = {
-#embed "../../../App/Procedures/Assets/functions.sh" suffix(, 0)
+#embed "../../../App/Migration/Procedures/Assets/functions.sh" suffix(, 0)
 };
 
 static const unsigned char migration_driver[] = {
-#embed "../../../App/Procedures/Assets/driver.sh" suffix(, 0)
+#embed "../../../App/Migration/Procedures/Assets/driver.sh" suffix(, 0)
 };
 
 static const unsigned char migration_calls[] = {
-#embed "../../../App/Procedures/Assets/calls.sh" suffix(, 0)
+#embed "../../../App/Migration/Procedures/Assets/calls.sh" suffix(, 0)
 };
 
 static const unsigned char migration_loader[] = {
-#embed "../../../App/Procedures/Assets/stoat_loader.erl" suffix(, 0)
+#embed "../../../App/Migration/Procedures/Assets/stoat_loader.erl" suffix(, 0)
 };
 
 static const unsigned char migration_modules[] = {
-#embed "../../../App/Procedures/Assets/stoat_account.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_blue_green.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_broker.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_clients.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_command.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_connections.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_definitions.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_hazards.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_holding.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_keeper.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_limits.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_message.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_mover.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_parameters.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_preflight.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_progress.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_record.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_replacement.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_replicas.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_routes.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_transfers.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_upgrade.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_watch.erl" suffix(, '\n', )
-#embed "../../../App/Procedures/Assets/stoat_writer.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_account.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_blue_green.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_broker.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_clients.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_command.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_connections.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_definitions.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_hazards.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_holding.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_keeper.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_limits.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_message.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_mover.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_parameters.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_preflight.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_progress.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_record.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_replacement.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_replicas.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_routes.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_transfers.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_upgrade.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_watch.erl" suffix(, '\n', )
+#embed "../../../App/Migration/Procedures/Assets/stoat_writer.erl" suffix(, '\n', )
 0};
+
+static const unsigned char settings_check[] = {
+#embed "../../../App/Migration/Rehearsal/Assets/stoat_settings.erl" suffix(, 0)
+};
 
 static const unsigned char reproduction_shell[] = {
 #embed "../../../App/BugReports/Assets/run.sh" suffix(, 0)
@@ -73,6 +77,7 @@ const char *stoat_migration_driver(void) { return (const char *)migration_driver
 const char *stoat_migration_calls(void) { return (const char *)migration_calls; }
 const char *stoat_migration_loader(void) { return (const char *)migration_loader; }
 const char *stoat_migration_modules(void) { return (const char *)migration_modules; }
+const char *stoat_settings_check(void) { return (const char *)settings_check; }
 const char *stoat_debian_script(void) { return (const char *)debian_script; }
 const char *stoat_dashboard_style(void) { return (const char *)dashboard_style; }
 const char *stoat_dashboard_script(void) { return (const char *)dashboard_script; }

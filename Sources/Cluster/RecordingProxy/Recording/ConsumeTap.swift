@@ -155,26 +155,42 @@ struct ConsumeTap {
     guard let source = current?.source else { return false }
     if source.session == nil { route.headers = header.headers }
     message = source.session.flatMap { identify(among: ids, from: $0.queue, header, run) }
+    if run.migration != nil, let queue = source.session?.queue {
+      noteMigrated(from: queue, isStray: message == nil && !ids.isEmpty, &run)
+    }
     remaining = header.bodySize
     take(bodyBytes: 0, &run)
     return true
   }
 
-  /// A message has an ID for each queue that it was published to. A dead letter is the copy of the
-  /// queue that it left first.
+  /// A message has an ID for each queue that it was published to. One that was dead-lettered or
+  /// shovelled is the copy of the queue that it left first.
   private func identify(
     among ids: [MessageID], from queue: QueueID, _ header: RawContentHeader, _ run: Recording
   ) -> MessageID? {
     let own = ids.first { run.queue(of: $0) == queue }
-    guard own == nil || ids.count > 1, case .array(let deaths)? = header.headers?["x-death"]
-    else { return own }
-    for case .table(let death) in deaths.reversed() {
-      let origin = death["queue"]?.text.flatMap {
-        run.topology.id(of: $0, in: sessions.virtualHost)
-      }
-      if let origin, let id = ids.first(where: { run.queue(of: $0) == origin }) { return id }
+    guard own == nil || ids.count > 1, let headers = header.headers else { return own }
+    func copy(where isOrigin: (Topology.Queue) -> Bool) -> MessageID? {
+      ids.first { run.queue(of: $0).map { isOrigin(run.topology[$0]) } == true }
     }
-    return own
+    let origins =
+      headers.texts(of: "queue", in: "x-death") + headers.texts(of: "src-queue", in: "x-shovelled")
+    for origin in origins {
+      if let id = copy(where: { $0.declaration.queue == origin }) { return id }
+    }
+    // A migration can restart x-death, and can dead-letter a message from a holding queue.
+    return own ?? (run.migration == nil || origins.isEmpty ? nil : copy(where: \.forwards))
+  }
+
+  private func noteMigrated(from queue: QueueID, isStray: Bool, _ run: inout Recording) {
+    if route.exchange.hasBytePrefix(run.scriptPrefix) {
+      run.topology.learn(exchange: route.exchange, leadingTo: queue)
+    }
+    guard isStray, run.migration?.hasOwnClients == true else { return }
+    let name = run.topology[queue].plan.name
+    run.note(
+      .wrongQueue, of: 0,
+      "\(name) delivered a message that the export does not route there")
   }
 
   mutating func take(bodyBytes: Int, _ run: inout Recording) {
@@ -264,5 +280,15 @@ struct ConsumeTap {
     consumers.removeAll()
     unacked.removeAll()
     sessions.close(because: reason, run)
+  }
+}
+
+extension FieldTable {
+  /// One member of each table in a header such as `x-death`, the oldest first.
+  fileprivate func texts(of member: String, in header: String) -> [String] {
+    guard case .array(let entries)? = self[header] else { return [] }
+    return entries.reversed().compactMap { entry in
+      if case .table(let table) = entry { table[member]?.text } else { nil }
+    }
   }
 }

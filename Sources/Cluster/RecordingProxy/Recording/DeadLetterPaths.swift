@@ -6,10 +6,13 @@ import Operations
 /// Numbers the ways on which messages can be dead-lettered. Those are resolved only at the end,
 /// because a consumer may declare its retry queues after the first publish.
 struct DeadLetterPaths {
-  /// A message's queue, and the key with which it was routed there.
+  /// A message's queue, and what it was routed there by.
   private struct Position: Hashable {
     let queue: QueueID
     let key: String
+    /// Only those that a binding matched when it was published, and the number of such names.
+    var headers: FieldTable?
+    var matchedHeaders = 0
   }
 
   private static let mostRoutes = 10_000
@@ -17,14 +20,18 @@ struct DeadLetterPaths {
   private var starts: [Position] = []
   private var numbers: [Position: UInt32] = [:]
 
-  /// The value of `PublishFacts.route`, for a queue with a dead-letter exchange.
-  mutating func number(from queue: Topology.Queue, key: String, headers: FieldTable?) -> UInt32 {
-
-    let ownKey = queue.deadLetterKey
-    if ownKey == nil, headers?["CC"] != nil || headers?["BCC"] != nil {
+  /// The value of `PublishFacts.route`, for a queue that forwards messages.
+  mutating func number(
+    from queue: Topology.Queue, key: String, headers: FieldTable?, matched: Set<String>
+  ) -> UInt32 {
+    if queue.deadLetterKey == nil, headers?["CC"] != nil || headers?["BCC"] != nil {
       return PublishFacts.unknownRoute
     }
-    let start = Position(queue: queue.plan.id, key: ownKey ?? key)
+    var start = Position(queue: queue.plan.id, key: queue.forwardedKey(key))
+    if !matched.isEmpty {
+      start.headers = FieldTable(headers?.entries.filter { matched.contains($0.name) } ?? [])
+      start.matchedHeaders = matched.count
+    }
     if let known = numbers[start] { return known }
     guard starts.count < Self.mostRoutes else { return PublishFacts.unknownRoute }
     numbers[start] = UInt32(starts.count)
@@ -38,20 +45,25 @@ struct DeadLetterPaths {
       var hops: [ApplicationRecord.Hop] = []
       var (pending, seen) = ([start], Set([start]))
       while let position = pending.popLast() {
-        let queue = topology.queues[Int(position.queue.rawValue)]
-        guard let exchange = queue.deadLetterExchange else { continue }
-        let key = queue.deadLetterKey ?? position.key
-        let route = topology.route(key: key, headers: nil, through: exchange, in: queue.virtualHost)
+        guard
+          let (route, key) = topology.forward(
+            from: position.queue, key: position.key, headers: start.headers)
+        else { continue }
         var doubt = route.doubt
-        if route.passesHeadersExchange { doubt = "Stoat keeps no headers to route it by" }
+        if route.passesHeadersExchange, start.matchedHeaders < topology.matchedHeaders.count {
+          doubt = "it is routed by headers that were bound after its publish"
+        }
         if route.isTemporary, route.queues.isEmpty { doubt = "it leads to temporary queues" }
         if let index = hops.firstIndex(where: { $0.queue == position.queue }) {
           if hops[index].targets != route.queues { hops[index].doubt = "its routing key changes" }
         } else {
-          hops.append(
-            ApplicationRecord.Hop(
-              queue: position.queue, targets: route.queues,
-              isAtLeastOnce: queue.plan.options.deadLettersSurely, doubt: doubt))
+          let queue = topology[position.queue]
+          var hop = ApplicationRecord.Hop(
+            queue: position.queue, targets: route.queues,
+            isAtLeastOnce: queue.plan.options.deadLettersSurely || !queue.shovels.isEmpty,
+            doubt: doubt)
+          hop.isShovel = !queue.shovels.isEmpty
+          hops.append(hop)
         }
         for target in route.queues where seen.insert(Position(queue: target, key: key)).inserted {
           pending.append(Position(queue: target, key: key))

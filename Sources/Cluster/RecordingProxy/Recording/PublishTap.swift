@@ -73,6 +73,7 @@ struct PublishTap {
     facts.contentDigest =
       Self.digest(of: header.payload) ^ UInt64(truncatingIfNeeded: exchange.hashValue)
     facts.isMandatory = isMandatory
+    facts.isByName = exchange.isEmpty && run.migration != nil
     label = Array(header.messageID.isEmpty ? header.correlationID : header.messageID)
     if route.queues.isEmpty || route.doubt != nil {
       facts.unrouted = note(route, of: (exchange, key, isMandatory), header, &run)
@@ -82,14 +83,15 @@ struct PublishTap {
       let session = sessions.session(of: queue, .publish, &run)
       let index = Int(queue.rawValue)
       facts.message = run.newMessage(of: session)
-      run.routing?[facts.message] = MigratingApplication.Routing(key: key, headers: headers)
       facts.isTransient =
         run.topology.queues[index].plan.kind != .quorum
         && !(header.isPersistent && run.topology.queues[index].declaration.durable)
       facts.route =
-        run.topology.queues[index].deadLetterExchange == nil
-        ? PublishFacts.noRoute
-        : run.deadLetters.number(from: run.topology.queues[index], key: key, headers: headers)
+        run.topology.queues[index].forwards
+        ? run.deadLetters.number(
+          from: run.topology.queues[index], key: key, headers: headers,
+          matched: run.topology.matchedHeaders)
+        : PublishFacts.noRoute
       current.append(
         Copy(
           operation: run.invoke(.publish(facts.message), on: session, sequence: sequence),

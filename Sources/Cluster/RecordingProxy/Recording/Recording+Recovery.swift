@@ -37,6 +37,7 @@ extension Recording {
   /// Notes what the programs have not recovered from, at the end of the load. That fails a program
   /// only once it has had `deadline` since the last fault.
   mutating func judgeRecovery(deadline: Duration) {
+    if migration?.hasOwnClients == true { return }
     let quiet = now - (lastFault ?? .zero)
     for (index, program) in programs.prefix(judged).enumerated() where !program.hasCrashed {
       if findings.contains(where: { $0.kind == .refused && $0.program == index }) { continue }
@@ -56,7 +57,7 @@ extension Recording {
         findings.add(
           isFinal || program.hasExited ? trouble.kind : .unknownRecovery, of: index,
           cause: trouble.cause, trouble.text)
-      } else if faults != nil, let (kind, text) = reach.finding(about: index) {
+      } else if faults != nil, migration == nil, let (kind, text) = reach.finding(about: index) {
         findings.add(kind, of: index, text)
       }
     }

@@ -49,8 +49,10 @@ struct Recording {
   var sink: @Sendable (TimedEvent) -> Void
   /// Entries of apps/publishes.bin that have yet to be written.
   var publishes: [UInt8] = []
-  /// How each copy was published. Only a migration collects this, and takes the entries out.
-  var routing: [MessageID: MigratingApplication.Routing]?
+  /// Nil unless the run is part of a rehearsal.
+  var migration: MigrationRecord?
+  /// That of the exchanges which the script of a rehearsal may create.
+  var scriptPrefix = ""
   private(set) var clients: [Client] = []
   private var ids: [Client: ClientID] = [:]
   private var sequences: [UInt32] = []
@@ -83,6 +85,7 @@ struct Recording {
     record.declaredAt = topology.queues.map(\.declaredAt)
     record.boundAt = topology.queues.map(\.boundAt)
     record.terminations = terminations
+    record.migration = migration
     record.owners = clients.map(\.program)
     record.automaticClients = clients.indices.filter { clients[$0].use == .consumeAutomatically }
       .map { UInt32($0) }
@@ -100,15 +103,20 @@ struct Recording {
   var lastFault: Instant? { faults?.last }
 
   mutating func observe(_ fault: FaultEvent) {
+    if let faults, fault.stage == .began, FaultKind(rawValue: fault.name)?.isRestoring == false {
+      for index in 0..<judged { programs[index].flows.noteFault(at: now, after: faults) }
+    }
+    extendFaultPeriod()
+    reach.observe(fault, programs: judged)
+  }
+
+  /// What the programs do afterwards is compared with what they did before the period.
+  mutating func extendFaultPeriod() {
     for index in 0..<judged where faults == nil {
       programs[index].deliveries.noteFirstFault(at: now)
       if programs[index].hasExited { reach.excuse(finished: index) }
     }
-    if let faults, fault.stage == .began, FaultKind(rawValue: fault.name)?.isRestoring == false {
-      for index in 0..<judged { programs[index].flows.noteFault(at: now, after: faults) }
-    }
     faults = FaultPeriod(first: faults?.first ?? now, last: now)
-    reach.observe(fault, programs: judged)
   }
 
   /// Tells a subscription to a temporary queue from the others, in place of a session.

@@ -31,8 +31,10 @@ extension Recording {
     let method = [notice.classID, notice.methodID]
     let isDeclareOrConsume = [[50, 10], [60, 10], [60, 20], [60, 70]].contains(method)
     let cause = notice.cause
+    // No client can bring back an exchange that the script of a rehearsal has deleted.
+    let isOfScript = migration != nil && notice.replyText.contains("no exchange '" + scriptPrefix)
     let isFinal =
-      notice.replyCode == ReplyCode.notImplemented || cause == .transientQueue
+      notice.replyCode == ReplyCode.notImplemented || cause == .transientQueue || isOfScript
       || (isDeclareOrConsume && notice.replyCode == ReplyCode.preconditionFailed)
     let text = "\(notice.replyCode) \(notice.replyText)"
     note(isFinal ? .refused : .closed, of: program, cause: isFinal ? cause : nil, text)

@@ -25,7 +25,11 @@ struct Topology {
     var settled = 0
     var settledAt = Instant.zero
     var hasConsumer = false
+    /// Those that empty it; only a rehearsal has any.
+    var shovels: [MigrationSetup.Shovel] = []
 
+    /// Whether its messages can move on to another queue.
+    var forwards: Bool { deadLetterExchange != nil || !shovels.isEmpty }
   }
 
   /// Where a publish goes.
@@ -73,6 +77,11 @@ struct Topology {
   var pendingChanges = 0
   /// Grows with every change that can affect a route.
   private(set) var version = 0
+  /// The headers that some binding matches.
+  private(set) var matchedHeaders: Set<String> = []
+  /// The durable queues that count as temporary.
+  var isIgnored: @Sendable (String) -> Bool = { _ in false }
+  var shovels: [QueueName: [MigrationSetup.Shovel]] = [:]
   private let release: BrokerRelease?
   private let hosts: [ApplicationDefinitions.VirtualHost]
   private var policies: [String: PolicyTable] = [:]
@@ -158,6 +167,7 @@ struct Topology {
       return update(number) { $0.exists = true }
     }
     guard !declaration.queue.isEmpty, numbers.count < Self.mostNames else { return }
+    if isIgnored(declaration.queue) { return numbers[name] = Self.temporary }
     guard !declaration.isTemporary, declaration.type != "stream" else {
       let isLasting = declaration.durable && !declaration.exclusive
       numbers[name] = declaration.isTemporary && !isLasting ? Self.temporary : Self.unfollowed
@@ -195,7 +205,12 @@ struct Topology {
         queue: Queue(
           plan: plan, declaration: declaration, virtualHost: host,
           deadLetterExchange: settings["dead-letter-exchange"]?.string,
-          deadLetterKey: settings["dead-letter-routing-key"]?.string, declaredAt: now)))
+          deadLetterKey: settings["dead-letter-routing-key"]?.string, declaredAt: now,
+          shovels: shovels[QueueName(vhost: host, name: declaration.queue)] ?? [])))
+  }
+
+  func knows(exchange: String, in host: String) -> Bool {
+    exchanges[QualifiedName.of(exchange, in: host)] != nil
   }
 
   mutating func declare(_ declaration: ExchangeDeclaration, in host: String) {
@@ -227,6 +242,7 @@ struct Topology {
       !exchange.bindings.contains(binding)
     {
       exchange.bindings.append(binding)
+      if exchange.declaration.type == "headers" { matchedHeaders.formUnion(binding.matchedHeaders) }
       if case .queue(let number) = binding.target { update(number) { $0.boundAt = now } }
     }
     exchanges[name] = exchange
@@ -303,6 +319,35 @@ struct Topology {
       route.doubt = "there are too many names to follow"
     }
     return route
+  }
+
+  /// Where a shovel or dead-lettering moves a message, and its key there; nil if nowhere.
+  mutating func forward(from id: QueueID, key own: String, headers: FieldTable?)
+    -> (route: Route, key: String)?
+  {
+    let (queue, shovel) = (self[id], self[id].shovels.first)
+    guard let exchange = shovel?.exchange ?? queue.deadLetterExchange else { return nil }
+    let key = queue.forwardedKey(own)
+    var route = route(
+      key: key, headers: headers, through: exchange, in: shovel?.vhost ?? queue.virtualHost)
+    if queue.shovels.count > 1 { route.doubt = "several shovels compete for it" }
+    if route.passesHeadersExchange, matchedHeaders.contains(where: { $0.hasBytePrefix("x-") }) {
+      route.doubt = "a binding matches headers that the broker may add"
+    }
+    return (route, key)
+  }
+}
+
+extension Topology.Queue {
+  func forwardedKey(_ own: String) -> String { (shovels.first.map(\.key) ?? deadLetterKey) ?? own }
+}
+
+extension RoutingBinding {
+  fileprivate var matchedHeaders: [String] {
+    let includesX = arguments["x-match"]?.text?.hasSuffix("-with-x") == true
+    return arguments.entries.map(\.name).filter {
+      $0 != "x-match" && (includesX || !$0.hasBytePrefix("x-"))
+    }
   }
 }
 

@@ -12,17 +12,22 @@ package import SystemControl
 
 /// Runs a user's programs behind the recording proxy, as the clients of a run.
 package final class ApplicationHost: ApplicationPool {
-  /// Bounds the header of a history.
-  package static let mostClients = 10_000
-  package static let mostQueues = 200
+  /// Bound the header of a history. A rehearsal follows more queues.
+  package let maxClients: Int
+  package let maxQueues: Int
 
   private let plan: TestPlan
-  private let application: ApplicationPlan
+  let application: ApplicationPlan
+  let proxy: ProxyServer
+  let commands: CommandSupervisor
+  /// The nodes on which the programs start, and on which the queues are drained.
+  let serving: Lock<[NodeID]>
+  /// The virtual hosts that are drained on other nodes.
+  let elsewhere = Lock<[String: [NodeID]]>([:])
+  private let migration: MigrationRecord?
   private let system: any DefinitionsImport
   /// As the broker has them.
   private let virtualHosts: [ApplicationDefinitions.VirtualHost]
-  private let proxy: ProxyServer
-  private let commands: CommandSupervisor
   private let store: @Sendable ([UInt8]) -> Void
 
   /// `plan` has the template queue, and `release` is nil for the embedded broker. The output of the
@@ -30,8 +35,13 @@ package final class ApplicationHost: ApplicationPool {
   package init(
     _ application: ApplicationPlan, of plan: TestPlan, on system: any DefinitionsImport,
     release: BrokerRelease?, token: String, directory: String, loop: any EventLoop,
-    clock: MonotonicClock, store: @escaping @Sendable ([UInt8]) -> Void
+    clock: MonotonicClock, migration: MigrationSetup? = nil,
+    store: @escaping @Sendable ([UInt8]) -> Void
   ) {
+    maxClients = migration == nil ? 10_000 : 100_000
+    maxQueues = migration == nil ? 200 : 1_000
+    serving = Lock(plan.nodes)
+    self.migration = migration?.record
     self.plan = plan
     self.application = application
     self.system = system
@@ -46,15 +56,19 @@ package final class ApplicationHost: ApplicationPool {
     }
     virtualHosts = hosts
     let owners = application.commands.count + 2
-    let topology = Topology(
-      template: plan.queues[0],
-      capacity: min(Self.mostQueues, Self.mostClients / (3 * owners * plan.cluster.nodes)),
-      release: release, hosts: hosts)
+    let capacity = min(maxQueues, maxClients / (3 * owners * system.nodes.count))
+    let template = plan.queues[0]
+    let topology =
+      migration.map { Topology($0, template: template, capacity: capacity, release: release) }
+      ?? Topology(template: template, capacity: capacity, release: release, hosts: hosts)
     var recording = Recording(commands: application.commands, topology: topology, sink: { _ in })
     recording.logins = logins
     recording.isModel = release == nil
+    recording.migration = migration?.record
+    recording.scriptPrefix = migration?.scriptPrefix ?? ""
     proxy = ProxyServer(
-      recording, loop: loop, clock: clock, preferred: plan.targetedNodes, endpoint: system.endpoint)
+      recording, loop: loop, clock: clock, preferred: migration == nil ? plan.targetedNodes : [],
+      endpoint: system.endpoint)
     commands = CommandSupervisor(application, proxy: proxy, token: token, directory: directory)
   }
 
@@ -62,7 +76,7 @@ package final class ApplicationHost: ApplicationPool {
     proxy.sendEvents(to: sink)
   }
 
-  private func login(to virtualHost: String) -> Credentials {
+  func login(to virtualHost: String) -> Credentials {
     var login = system.credentials
     login.virtualHost = virtualHost
     return login
@@ -72,7 +86,8 @@ package final class ApplicationHost: ApplicationPool {
   /// if faults would test nothing.
   package func launch() async throws -> Bool {
     proxy.record { $0.emit(.phase(.setup)) }
-    if application.definitions != ApplicationDefinitions() {
+    if migration?.hasOwnClients == true { return true }
+    if migration == nil, application.definitions != ApplicationDefinitions() {
       try await system.create(application.definitions, template: plan.queues[0])
       let port = try await proxy.listen(for: application.commands.count, nodes: [plan.leader])
       for host in virtualHosts {
@@ -133,12 +148,19 @@ package final class ApplicationHost: ApplicationPool {
     }
     if phase == .recovery { try await endCommands() }
     if phase == .drain {
-      let port = try await proxy.listen(for: application.commands.count, nodes: plan.nodes)
-      for host in virtualHosts { drain(host.name, through: port) }
+      let own = application.commands.count
+      let port = try await proxy.listen(for: own, nodes: serving.withLock { $0 })
+      for host in virtualHosts {
+        guard let nodes = elsewhere.withLock({ $0[host.name] }) else {
+          drain(host.name, through: port)
+          continue
+        }
+        drain(host.name, through: try await proxy.listen(for: own, nodes: nodes))
+      }
     }
   }
 
-  /// For a check, the consumers first get time to finish what the publishers have sent.
+  /// For a check or a migration, the consumers first get time to finish what has been sent.
   private func endCommands() async throws {
     let programs = Array(application.commands.indices)
     var isFinished = true
@@ -147,7 +169,7 @@ package final class ApplicationHost: ApplicationPool {
       return await proxy.close()
     }
     await commands.stopGenerators()
-    if !application.options.checks.isEmpty {
+    if !application.options.checks.isEmpty || migration?.hasOwnClients == false {
       await commands.stop(
         programs: proxy.record { run in programs.filter { !run.programs[$0].isConsumer } })
       isFinished = try await awaitBacklog()
@@ -179,7 +201,7 @@ package final class ApplicationHost: ApplicationPool {
       try await Task.sleep(for: .milliseconds(250))
       poll()
       var backlog: Int?
-      for node in plan.nodes where backlog == nil {
+      for node in serving.withLock({ $0 }) where backlog == nil {
         guard let states = try? await inspected.queueStates(names, on: node),
           states.allSatisfy({ $0.ready != nil })
         else { continue }
@@ -195,13 +217,15 @@ package final class ApplicationHost: ApplicationPool {
 
   /// Keeps one connection of the drain open until the phase ends.
   private func drain(_ virtualHost: String, through port: Int) {
-    let queues = proxy.record { run in
+    var queues = proxy.record { run in
       run.topology.queues.filter { run.phase == .drain && $0.virtualHost == virtualHost }
         .map(\.declaration)
     }
     if queues.isEmpty { return }
+    // A migration has changed their arguments.
+    for index in queues.indices where migration != nil { queues[index].passive = true }
     let login = login(to: virtualHost)
-    connect(to: port) { DrainClient(queues, credentials: login) }.flatMap(\.closeFuture)
+    connect(to: port) { [queues] in DrainClient(queues, credentials: login) }.flatMap(\.closeFuture)
       .whenComplete { [self] _ in
         guard proxy.record({ $0.phase }) == .drain else { return }
         proxy.loop.scheduleTask(in: .milliseconds(500)) { self.drain(virtualHost, through: port) }

@@ -97,11 +97,6 @@ struct RawContentHeader {
     return Self.ids(in: value)
   }
 
-  /// The IDs in the headers of a message that has bypassed the proxy on its way out.
-  static func ids(in headers: FieldTable?) -> [MessageID] {
-    headers?[String(decoding: name, as: UTF8.self)]?.text.map { ids(in: Array($0.utf8)) } ?? []
-  }
-
   private static func ids(in value: [UInt8]) -> [MessageID] {
     value.dropFirst().split(separator: UInt8(ascii: ",")).compactMap {
       UInt64(String(decoding: $0, as: UTF8.self), radix: 16).map(MessageID.init(rawValue:))

@@ -137,7 +137,7 @@ private final class CallNames: Sendable {
 
 extension String {
   /// The text as an Erlang binary, byte by byte, so that nothing in it has to be escaped.
-  var erlangBinary: String {
+  package var erlangBinary: String {
     "<<" + utf8.map { String($0) }.joined(separator: ",") + ">>"
   }
 }

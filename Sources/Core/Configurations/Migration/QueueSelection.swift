@@ -45,10 +45,12 @@ package struct QueueSelection: Sendable {
     }
   }
 
+  package func ignores(_ name: String) -> Bool { ignored.contains { $0.matches(name) } }
+
   func isRetryQueue(_ name: String) -> Bool { retries.contains { $0.matches(name) } }
 
   func exclusion(of name: String, in vhost: String) -> Exclusion? {
-    if ignored.contains(where: { $0.matches(name) }) { return .ignored }
+    if ignores(name) { return .ignored }
     return converted?.contains(InstallationItem.name(of: name, in: vhost)) == false
       ? .notSelected : nil
   }

@@ -13,6 +13,9 @@ package struct NodeFiles: Sendable {
 
   /// What is accepted but probably a mistake.
   package private(set) var warnings: [String] = []
+  /// Every line of rabbitmq.conf, secrets included, for a check that no node sees. A value with a
+  /// variable is nil.
+  package private(set) var written: [(key: String, value: String?)] = []
   private var cluster = ClusterSettings()
   private let nodes: Int
 
@@ -50,6 +53,7 @@ package struct NodeFiles: Sendable {
       if parsed.hasIncludes { omit(.conf, "include", .include) }
     }
     if let advanced { termFiles.append(advanced) }
+    written = lines.sorted.map { ($0.key, $0.value.contains(byte: "$") ? nil : $0.value) }
     let selection = PluginSelection(names: configuration.plugins)
     try read(lines, rules: ConfRules(plugins: selection))
     try read(termFiles, rules: AdvancedRules(plugins: selection))

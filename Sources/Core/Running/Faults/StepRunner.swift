@@ -43,8 +43,13 @@ struct StepRunner: Sendable {
 
   /// Injects and verifies a repair at once.
   func runRepair(on nodes: [NodeID]) async {
+    await runNow(on: nodes, isRepair: true, detail: "repair after the last step")
+  }
+
+  /// Injects and verifies a step that the schedule does not have.
+  func runNow(on nodes: [NodeID], isRepair: Bool, detail: String = "") async {
     state.update { $0.begin(step, on: nodes, at: clock.now()) }
-    await inject(active(isOptionalOrRepair: true), on: nodes, detail: "repair after the last step")
+    await inject(active(isOptionalOrRepair: isRepair), on: nodes, detail: detail)
   }
 
   // MARK: Waiting

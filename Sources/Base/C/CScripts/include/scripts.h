@@ -9,12 +9,15 @@ const char *_Nonnull stoat_dashboard_style(void);
 const char *_Nonnull stoat_dashboard_script(void);
 
 /// The texts of the shell files, stoat_loader.erl and the other Erlang modules in
-/// Sources/App/Procedures/Assets.
+/// Sources/App/Migration/Procedures/Assets.
 const char *_Nonnull stoat_migration_functions(void);
 const char *_Nonnull stoat_migration_driver(void);
 const char *_Nonnull stoat_migration_calls(void);
 const char *_Nonnull stoat_migration_loader(void);
 const char *_Nonnull stoat_migration_modules(void);
+
+/// The text of stoat_settings.erl in Sources/App/Migration/Rehearsal/Assets.
+const char *_Nonnull stoat_settings_check(void);
 
 /// The texts of run.sh and reproduce.py in Sources/App/BugReports/Assets.
 const char *_Nonnull stoat_reproduction_shell(void);

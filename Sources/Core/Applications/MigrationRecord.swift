@@ -1,0 +1,103 @@
+package import CanonicalJSON
+package import Environment
+
+/// What the script of a rehearsal did, and what it left: a part of apps/record.json.
+package struct MigrationRecord: Hashable, Sendable, JSONRecord {
+  /// The beginning of a step. The way back has names such as `undo carry`.
+  package struct Step: Hashable, Sendable, JSONRecord {
+    package let name: String
+    package let at: Instant
+
+    package init(_ name: String, at: Instant) {
+      self.name = name
+      self.at = at
+    }
+
+    package static let codec = JSONCodec<Self>.object { field in
+      try Self(field("name", \.name, .string), at: field("at_ns", \.at, ApplicationRecord.instant))
+    }
+  }
+
+  /// One execution of the script.
+  package struct Execution: Hashable, Sendable, JSONRecord {
+    package let isWayBack: Bool
+    package let lastStep: String
+    /// Its last line of output; nil if it exited with 0.
+    package let error: String?
+
+    package init(isWayBack: Bool, lastStep: String, error: String?) {
+      self.isWayBack = isWayBack
+      self.lastStep = lastStep
+      self.error = error
+    }
+
+    package static let codec = JSONCodec<Self>.object { field in
+      try Self(
+        isWayBack: field("way_back", \.isWayBack, .bool),
+        lastStep: field("last_step", \.lastStep, .string),
+        error: field("error", \.error, .optional(.string), omitting: nil))
+    }
+  }
+
+  /// The type of a queue after the last step, as the nodes list it.
+  package struct Queue: Hashable, Sendable, JSONRecord {
+    package let name: String
+    /// Nil for a holding queue, which must be gone.
+    package let expected: String?
+    /// Nil if it does not exist.
+    package let found: String?
+
+    package init(_ name: String, expected: String?, found: String?) {
+      self.name = name
+      self.expected = expected
+      self.found = found
+    }
+
+    package static let codec = JSONCodec<Self>.object { field in
+      try Self(
+        field("name", \.name, .string),
+        expected: field("expected", \.expected, .optional(.string), omitting: nil),
+        found: field("found", \.found, .optional(.string), omitting: nil))
+    }
+  }
+
+  /// Whether Stoat's generated clients take the place of the only program.
+  package let hasOwnClients: Bool
+  /// The entries of `--accept`.
+  package let accepted: [String]
+  package var steps: [Step] = []
+  /// When Stoat began to stop the clients.
+  package var endedAt: Instant?
+  package var executions: [Execution] = []
+  /// Empty if the script failed.
+  package var queues: [Queue] = []
+  /// The arguments and policy keys of converted queues that are not the proposed ones.
+  package var differences: [String] = []
+  /// Why Stoat could not finish the run.
+  package var interruption: String?
+
+  package init(hasOwnClients: Bool, accepted: [String]) {
+    self.hasOwnClients = hasOwnClients
+    self.accepted = accepted
+  }
+
+  /// The executions that stopped, and that another one in the same direction continued.
+  package var resumed: [Execution] {
+    zip(executions, executions.dropFirst()).filter { $0.isWayBack == $1.isWayBack }.map(\.0)
+  }
+
+  package static let codec = JSONCodec<Self>.object { field in
+    var record = try Self(
+      hasOwnClients: field("own_clients", \.hasOwnClients, .bool),
+      accepted: field("accepted", \.accepted, .list(.string)))
+    record.steps = try field("steps", \.steps, .list(.record))
+    record.endedAt = try field(
+      "ended_ns", \.endedAt, .optional(ApplicationRecord.instant), omitting: nil)
+    record.executions = try field("executions", \.executions, .list(.record))
+    record.queues = try field("queues", \.queues, .list(.record))
+    record.differences = try field("differences", \.differences, .list(.string))
+    record.interruption = try field(
+      "interruption", \.interruption, .optional(.string), omitting: nil)
+    return record
+  }
+}

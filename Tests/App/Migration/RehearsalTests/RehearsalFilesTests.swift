@@ -1,0 +1,68 @@
+import Evidence
+import Harness
+import Program
+import Store
+import TestSupport
+import Testing
+
+@testable import Rehearsal
+
+/// Stored rehearsals. That of format 1 has a script that deleted a queue which was still in use.
+@Suite struct RehearsalFilesTests {
+  private let scratch: ScratchDirectory
+
+  init() throws {
+    scratch = try ScratchDirectory()
+    try Paths.makeDirectory(scratch.file("run-1"))
+  }
+
+  private func files(editing name: String = "", _ edit: (String) -> String = { $0 }) throws
+    -> RehearsalFiles
+  {
+    for file in ["rehearsal.json", "run-1/history.jsonl"] {
+      let text = try ProjectFiles.text("Tests/Fixtures/rehearsal-1/" + file)
+      try scratch.write(file, file == name ? edit(text) : text)
+    }
+    return try #require(RehearsalFiles(at: scratch.path))
+  }
+
+  private func statuses(of files: RehearsalFiles) -> [RunVerification.Status] {
+    files.verify(isBundle: false).filter { $0.question == .results }.map(\.status)
+  }
+
+  @Test func itsResultsFollowFromItsHistory() throws {
+    let result = try files().read()
+    #expect(result.verdict == .invalid && result.runs.map(\.account.total.lost) == [10])
+    #expect(try statuses(of: files()) == [.passed, .note])
+  }
+
+  /// Format 2: a script of release 0.3.0 strips a policy, and deletes an exchange.
+  @Test(arguments: [
+    ("", "", ""), ("rehearsal.json", "invalid", "valid"),
+    ("run-1/apps/record.json", #""found": "quorum""#, #""found": "classic""#),
+  ])
+  func theSecondFormatIsCheckedAgain(file: String, text: String, replacement: String) throws {
+    let directory = try BundleAccess.open(
+      ProjectFiles.root + "/Tests/Fixtures/rehearsal-2.tar.gz", acceptsRehearsal: true)
+    let files = try #require(RehearsalFiles(at: directory))
+    let account = try files.read().runs[0].account
+    #expect(account.verdict == .invalid && account.total.lost == 8)
+    if !file.isEmpty {
+      let edited = try Paths.text(of: files.path(file)).replacing(text, with: replacement)
+      try files.collection.directory.write(Array(edited.utf8), to: files.path(file))
+    }
+    #expect(statuses(of: files).first == (file.isEmpty ? .passed : .failed))
+  }
+
+  @Test func anEditedVerdictIsFound() throws {
+    let edited = try files(editing: "rehearsal.json") { $0.replacing("invalid", with: "valid") }
+    #expect(statuses(of: edited).first == .failed)
+  }
+
+  @Test func aHistoryWithoutItsConfirmsIsFound() throws {
+    let edited = try files(editing: "run-1/history.jsonl") {
+      $0.split(separator: "\n").filter { !$0.contains("confirmed") }.joined(separator: "\n")
+    }
+    #expect(statuses(of: edited).first == .failed)
+  }
+}

@@ -1,0 +1,174 @@
+import AMQP
+import Applications
+import Environment
+import Harness
+import Judging
+import Operations
+import Testing
+
+@testable import RecordingProxy
+
+/// What changes in the judgement of a recording when it is part of a rehearsal.
+@Suite struct MigrationTests {
+  private static let deadLetters: FieldTable = [
+    "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead",
+  ]
+
+  /// What becomes of a confirmed message.
+  private enum Fate: CaseIterable {
+    case acked, duplicated, rejected, rejectedAndLost, lost, diverted
+  }
+
+  private func conversation(_ arguments: FieldTable = deadLetters) throws -> Conversation {
+    let talk = try Conversation(.plain, arguments: arguments)
+    try talk.declare("dead")
+    try talk.subscribe()
+    try talk.subscribe(to: "dead")
+    return talk
+  }
+
+  private func confirmed(_ body: String, in talk: Conversation, key: String = "q") throws -> [UInt8]
+  {
+    let content = try talk.publish(body, key: key)
+    try talk.confirmAll()
+    return content
+  }
+
+  /// Even seeds lose nothing.
+  @Test(arguments: 1...30 as ClosedRange<UInt64>) func itFindsWhatWasPlanted(seed: UInt64) throws {
+    var random = SeededGenerator(seed: seed)
+    let talk = try conversation()
+    talk.migrate(hasOwnClients: seed % 3 == 0)
+    let fates = (0..<40).map { _ in Fate.allCases[Int(random.draw(below: seed % 2 == 0 ? 3 : 6))] }
+    for (number, fate) in fates.enumerated() {
+      let content = try confirmed("\(number)", in: talk)
+      let isRejected = fate == .rejected || fate == .rejectedAndLost
+      if fate != .lost, fate != .diverted { try talk.deliver(content, acks: !isRejected) }
+      if isRejected { try talk.reject() }
+      if fate == .duplicated { try talk.deliver(content) }
+      talk.wait(1)
+      if fate == .rejected || fate == .diverted {
+        try talk.deliver(Conversation.deadLetter(content), from: "dead")
+      }
+    }
+    let found = try talk.findings()
+    #expect(found["broker"] ?? 0 == fates.count { $0 == .lost || $0 == .rejectedAndLost })
+    #expect(found["dropped-at-limit"] ?? 0 == fates.count { $0 == .diverted })
+    #expect(found["delivered-twice"] ?? 0 == fates.count { $0 == .duplicated })
+    #expect(talk.result?.verdict == (seed % 2 == 0 ? .valid : .invalid))
+  }
+
+  /// A message that is dead-lettered before its TTL has not expired.
+  @Test(arguments: [(6, "expired"), (2, "dropped-at-limit")])
+  func acceptingExpiryHidesNoEarlierDeadLetter(wait: Int, kind: String) throws {
+    var arguments = Self.deadLetters
+    arguments["x-message-ttl"] = .int32(5_000)
+    let talk = try conversation(arguments)
+    talk.migrate(accepting: ["expired"])
+    let content = try confirmed("late", in: talk)
+    talk.wait(wait)
+    try talk.deliver(Conversation.deadLetter(content), from: "dead")
+    try talk.deliver(confirmed("in time", in: talk))
+    #expect(try talk.findings() == [kind: 1])
+    #expect(talk.result?.application?.verdict == (kind == "expired" ? .valid : .invalid))
+  }
+
+  @Test(arguments: [false, true]) func aLengthLimitExcusesNoLoss(isMigration: Bool) throws {
+    let talk = try conversation(["x-max-length": .int32(1)])
+    if isMigration { talk.migrate() }
+    _ = try confirmed("first", in: talk)
+    try talk.deliver(confirmed("second", in: talk))
+    #expect(try talk.findings() == [isMigration ? "dropped-at-limit" : "unknown-outcome": 1])
+  }
+
+  @Test(arguments: [false, true]) func aShovelledMessageMustArrive(isLost: Bool) throws {
+    let talk = try conversation([:])
+    let source = QueueName(vhost: "/", name: "outgoing")
+    talk.run.topology.shovels[source] = [
+      MigrationSetup.Shovel(from: source, vhost: "/", exchange: "", key: "q")
+    ]
+    try talk.declare("outgoing")
+    talk.migrate()
+    let content = try confirmed("order", in: talk, key: "outgoing")
+    if !isLost {
+      try talk.deliver(Conversation.deadLetter(content, from: "outgoing", isShovelled: true))
+    }
+    #expect(try talk.findings() == (isLost ? ["broker": 1] : [:]))
+  }
+
+  @Test func aDeadLetterOfAHoldingQueueIsRecognised() throws {
+    let talk = try conversation()
+    talk.migrate()
+    let content = try confirmed("order", in: talk)
+    try talk.deliver(content, acks: false)
+    try talk.reject()
+    talk.wait(1)
+    try talk.deliver(Conversation.deadLetter(content, from: "migration.backlog.q"), from: "dead")
+    #expect(try talk.findings() == [:])
+  }
+
+  @Test(arguments: [false, true]) func aRetryMayUseTheScriptsExchange(isDeleted: Bool) throws {
+    let talk = try conversation()
+    talk.migrate(hasOwnClients: true)
+    try talk.deliver(confirmed("task", in: talk), exchange: "migration.to-q")
+    let copy = try talk.publish("retry", to: "migration.to-q")
+    if isDeleted {
+      let text = "NOT_FOUND - no exchange 'migration.to-q' in vhost '/'"
+      try talk.broker(
+        .channel(.close(CloseNotice(replyCode: 404, replyText: text, classID: 60, methodID: 40))))
+    } else {
+      try talk.confirmAll()
+      try talk.deliver(copy)
+    }
+    #expect(try talk.findings() == (isDeleted ? ["refused": 1] : [:]))
+  }
+
+  @Test func aMessageInTheWrongQueueFails() throws {
+    let talk = try conversation([:])
+    talk.migrate(hasOwnClients: true)
+    let content = try confirmed("order", in: talk)
+    try talk.deliver(content)
+    try talk.deliver(content, from: "dead")
+    #expect(try talk.findings() == ["wrong-queue": 1])
+  }
+
+  @Test(
+    arguments: [
+      ([nil], 0), (["stopped", nil], 0), (["stopped"], 1), ([nil, "stopped"], 1),
+    ] as [([String?], Int)])
+  func theLastExecutionOfTheScriptDecides(errors: [String?], failures: Int) throws {
+    let talk = try conversation()
+    talk.migrate()
+    try talk.deliver(confirmed("order", in: talk))
+    talk.run.migration?.executions = errors.map {
+      MigrationRecord.Execution(isWayBack: false, lastStep: "move", error: $0)
+    }
+    talk.run.migration?.queues = [
+      MigrationRecord.Queue("q", expected: "quorum", found: "quorum"),
+      MigrationRecord.Queue("dead", expected: "quorum", found: nil),
+    ]
+    let found = try talk.findings()
+    #expect(found["step-failed"] ?? 0 == failures && found["wrong-queue"] == 1)
+  }
+
+  @Test func stepsWithoutTrafficTestNothing() throws {
+    let talk = try conversation()
+    try talk.deliver(confirmed("early", in: talk))
+    talk.migrate()
+    #expect(try talk.findings() == ["not-rehearsed": 1])
+  }
+
+  @Test(arguments: [false, true]) func aCrashWithoutALossFails(isAccepted: Bool) throws {
+    let talk = try conversation()
+    talk.migrate(accepting: isAccepted ? ["broker-crashed"] : [])
+    for number in 0..<10 { try talk.deliver(confirmed("\(number)", in: talk)) }
+    let line = LogLine(
+      pattern: "crash-report",
+      line: "crasher: initial call: ra_server_proc:init/1 exception error: badarg in function "
+        + "rabbit_fifo:apply/3")
+    talk.run.emit(
+      .broker(BrokerEvent(kind: .logged, node: NodeID(1), evidence: .log(.matched(line)))))
+    #expect(try talk.findings() == ["broker-crashed": 1])
+    #expect(talk.result?.application?.verdict == (isAccepted ? .valid : .invalid))
+  }
+}
