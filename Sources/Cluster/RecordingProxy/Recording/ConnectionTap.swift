@@ -102,7 +102,8 @@ struct ConnectionTap {
       case (FrameType.method, _):
         var reader = WireReader(bytes, in: frame.payload)
         let method = try Method(from: &reader)
-        if isFromClient, case .queue(.declare(let queue)) = method,
+        // In a rehearsal, the script decides the types.
+        if isFromClient, case .queue(.declare(let queue)) = method, run.migration == nil,
           let quorum = run.topology.rewritten(queue, in: virtualHost)
         {
           if queue.arguments["x-queue-type"] != nil {

@@ -48,6 +48,8 @@ final class GeneratedClients: RehearsalClients {
   }
 
   func start() async throws {
+    // A message with a short TTL would expire before its consumer is there.
+    try await obey(ClientOrders(publishers: nil))
     try await obey(ClientOrders())
     try await Task.sleep(for: .seconds(3))
   }
@@ -59,7 +61,7 @@ final class GeneratedClients: RehearsalClients {
     let deadline = ContinuousClock.now + Self.patience
     while state.withLock({ $0.obeyed }) != orders {
       guard ContinuousClock.now < deadline else {
-        throw SystemFailure(.timedOut, "the publishers' messages were not confirmed in time")
+        throw SystemFailure(.timedOut, "the clients were not served in time")
       }
       try await Task.sleep(for: .milliseconds(10))
     }
@@ -134,7 +136,7 @@ private struct LoadLoop {
         publishers[index].side = wanted
       }
       isObeyed =
-        isObeyed && publishers[index].side == wanted && client.hasSentBacklog
+        isObeyed && publishers[index].side == wanted && (wanted == nil || client.hasSentBacklog)
         && client.hasPaused(orders.pausedPublishers)
     }
     for (index, (client, side)) in consumers.enumerated() {
@@ -145,6 +147,7 @@ private struct LoadLoop {
         consumers[index].side = wanted
       }
       client.consume(at: now, isDraining: orders.isDraining)
+      if orders == ClientOrders(publishers: nil), !client.isSubscribed { isObeyed = false }
     }
     return isObeyed && leaving.isEmpty
   }

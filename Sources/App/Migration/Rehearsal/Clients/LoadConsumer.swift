@@ -38,6 +38,8 @@ final class LoadConsumer {
     self.load = load
   }
 
+  var isSubscribed: Bool { if case .running = subscription { true } else { false } }
+
   private func reset(until time: Instant) {
     held = []
     republished = [:]
@@ -68,7 +70,7 @@ final class LoadConsumer {
   func consume(at now: Instant, isDraining: Bool) {
     guard let session, session.isOpen else { return }
     if case .none(let until) = subscription, until <= now { start(setup) }
-    if isDraining, case .running = subscription, let copy = lateRetry.take() {
+    if isDraining, isSubscribed, let copy = lateRetry.take() {
       lastSettlement = now
       submit(.publish(copy))
     }

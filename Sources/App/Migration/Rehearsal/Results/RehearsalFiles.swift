@@ -106,9 +106,9 @@ package struct RehearsalFiles: Sendable {
     var points = collection.verifyManifest(.rehearsal, of: "rehearsal", isBundle: isBundle).points
     do {
       let (stored, result) = (try record(), try read())
-      // An interrupted run has a history, but not the end of one.
+      // An interrupted run may have left a history.
       let next = try? account(of: "run-\(result.runs.count + 1)", by: result.rules)
-      let unlisted = next != nil && (result.isOfFirstFormat || next?.verdict != .unknown)
+      let unlisted = next != nil && next?.findings?.contains { $0.kind == .notRehearsed } != true
       if stored.withoutProse == result.json.withoutProse, !unlisted {
         points.add(
           .results, .passed, "\(Self.recordName): the counts and verdicts follow from the histories"
