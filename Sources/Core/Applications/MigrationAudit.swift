@@ -9,13 +9,15 @@ package struct MigrationAudit: Sendable {
     package let queue: QueueID
     package let program: Int
     package let isByName: Bool
+    /// Whether its publisher held an unacked delivery.
+    package let isOfConsumer: Bool
     package let publishedAt: Instant
     /// When the broker confirmed or nacked it, or when it was sent without confirms.
     package let answeredAt: Instant?
     package let isConfirmed: Bool
     /// Its acks beyond the first in each queue.
     package let duplicates: Int
-    /// Whether it was acked after a message that was published after its confirm.
+    /// Whether it was delivered after a message that was published after its confirm.
     package fileprivate(set) var isReordered = false
   }
 
@@ -48,15 +50,16 @@ package struct MigrationAudit: Sendable {
     messages.append(
       Message(
         queue: trail.queue, program: program, isByName: trail.facts?.isByName == true,
-        publishedAt: trail.publishedAt, answeredAt: isAnswered ? trail.completedAt : nil,
+        isOfConsumer: trail.wasPublishedWhileHolding, publishedAt: trail.publishedAt,
+        answeredAt: isAnswered ? trail.completedAt : nil,
         isConfirmed: trail.isConfirmed, duplicates: visits.reduce(0) { $0 + Int($1.acks) - 1 }))
     acks += visits.filter { !$0.isDrained }.map { ($0.queue, $0.settledAt) }
   }
 
   private mutating func markReordered(_ trails: [MessageTrail]) {
-    let acked = trails.indices.filter { trails[$0].first.isAcked && !trails[$0].hasMoved }
+    let acked = trails.indices.filter { trails[$0].first.acks == 1 && !trails[$0].hasMoved }
     var latest: [Stream: Instant] = [:]
-    for index in acked.sorted(by: { trails[$0].ackedReceipt ?? 0 < trails[$1].ackedReceipt ?? 0 }) {
+    for index in acked.sorted(by: { trails[$0].first.deliveredAt < trails[$1].first.deliveredAt }) {
       let message = messages[index]
       let stream = Stream(
         queue: message.queue, program: message.program, isByName: message.isByName)

@@ -61,7 +61,7 @@ package struct MigrationRecord: Hashable, Sendable, JSONRecord {
     }
   }
 
-  /// Whether Stoat's generated clients take the place of the only program.
+  /// Whether Stoat's generated clients take the place of programs.
   package let hasOwnClients: Bool
   /// The entries of `--accept`.
   package let accepted: [String]

@@ -158,6 +158,23 @@ import Testing
     #expect(try talk.findings() == ["not-rehearsed": 1])
   }
 
+  @Test(arguments: [
+    (
+      "rabbit_shovel_worker:init/1 exception exit: <<\"CONNECTION_FORCED\">> in function "
+        + "gen_server2:terminate/3", 0
+    ),
+    ("rabbit_prequeue:init/1 exception error: badarg in function rabbit_variable_queue:ack/2", 1),
+  ])
+  func onlyCrashesOfQueuesAndChannelsFail(report: String, findings: Int) throws {
+    let talk = try conversation()
+    talk.migrate()
+    try talk.deliver(confirmed("order", in: talk))
+    let line = LogLine(pattern: "crash-report", line: "crasher: initial call: " + report)
+    talk.run.emit(
+      .broker(BrokerEvent(kind: .logged, node: NodeID(1), evidence: .log(.matched(line)))))
+    #expect(try talk.findings()["broker-crashed"] ?? 0 == findings)
+  }
+
   @Test(arguments: [false, true]) func aCrashWithoutALossFails(isAccepted: Bool) throws {
     let talk = try conversation()
     talk.migrate(accepting: isAccepted ? ["broker-crashed"] : [])

@@ -78,7 +78,7 @@ package struct BrokerCrash: Hashable {
   }
 
   /// A reason that had to be shortened holds the state of its process, so equal crashes differ.
-  var outlined: BrokerCrash {
+  package var outlined: BrokerCrash {
     guard let cut = error.firstIndex(of: "…") else { return self }
     var crash = self
     crash.error = Self.outline(error[..<cut])

@@ -37,11 +37,13 @@ package struct ApplicationResult: Hashable, Sendable, JSONRecord {
 }
 
 extension ApplicationResult {
-  /// A rehearsal also fails on each kind of crash that its faults and upgrades do not explain.
+  /// A rehearsal also fails if a channel or a queue crashes, and no fault or upgrade explains it.
+  /// Shovels and federation links crash by design whenever their connection is closed.
   init(_ losses: ApplicationLosses, timeline: RunTimeline) {
     var crashes: [ApplicationFinding] = []
     if let record = losses.migration?.record {
-      let texts = timeline.unexplainedCrashEvents.compactMap { BrokerCrash($0)?.outlined.text }
+      let texts = timeline.unexplainedCrashEvents.compactMap(BrokerCrash.init)
+        .filter { $0.signature != nil || $0.site(in: .mirrored) != nil }.map(\.outlined.text)
       crashes = texts.uniqued().map { text in
         var crash = ApplicationFinding(
           ofMigration: .brokerCrashed, "a node logged a crash: " + text)

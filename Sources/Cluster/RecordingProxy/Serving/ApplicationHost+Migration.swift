@@ -35,9 +35,9 @@ extension ApplicationHost {
     proxy.record { $0.extendFaultPeriod() }
   }
 
-  /// Opens a port to these nodes for Stoat's generated clients, which count as the first program.
-  package func listen(for nodes: [NodeID]) async throws -> Int {
-    try await proxy.listen(for: 0, nodes: nodes)
+  /// Opens a port to these nodes for Stoat's generated clients, which count as programs.
+  package func listen(for program: Int, nodes: [NodeID]) async throws -> Int {
+    try await proxy.listen(for: program, nodes: nodes)
   }
 
   /// Chooses the nodes for the checks and the drain; `others` is by virtual host.

@@ -11,6 +11,12 @@ import Systems
 /// Stoat's own publishers and consumers, on one thread that follows the latest orders. They connect
 /// through the recording proxy, as a user's program does.
 final class GeneratedClients: RehearsalClients {
+  /// The proxy's ports to one cluster, which balance over its nodes.
+  typealias Ports = (publishers: Int, consumers: Int)
+
+  /// The programs that they count as in a history.
+  static let names = ["stoat-publishers", "stoat-consumers"]
+
   private struct State {
     /// Nil until the clients start.
     var orders: ClientOrders?
@@ -31,13 +37,12 @@ final class GeneratedClients: RehearsalClients {
   private let state = Lock(State())
   private let plan: LoadPlan
   private let habits: LoadState.Habits
-  private let ports: [ClientOrders.Side: Int]
+  private let ports: [ClientOrders.Side: Ports]
   private let login: Credentials
   private let nodes: Int
 
-  /// Each of `ports` balances over the `nodes` of one cluster.
   init(
-    _ plan: LoadPlan, habits: LoadState.Habits, ports: [ClientOrders.Side: Int], nodes: Int,
+    _ plan: LoadPlan, habits: LoadState.Habits, ports: [ClientOrders.Side: Ports], nodes: Int,
     login: Credentials
   ) {
     self.plan = plan
@@ -100,7 +105,7 @@ final class GeneratedClients: RehearsalClients {
 
 /// The sessions of the generated clients.
 private struct LoadLoop {
-  private let ports: [ClientOrders.Side: Int]
+  private let ports: [ClientOrders.Side: GeneratedClients.Ports]
   private let login: Credentials
   private let clock = MonotonicClock()
   private var publishers: [(client: LoadPublisher, side: ClientOrders.Side?)] = []
@@ -108,7 +113,10 @@ private struct LoadLoop {
   /// Sessions that are closing.
   private var leaving: [PolledSession] = []
 
-  init(_ load: LoadState, ports: [ClientOrders.Side: Int], nodes: Int, login: Credentials) {
+  init(
+    _ load: LoadState, ports: [ClientOrders.Side: GeneratedClients.Ports], nodes: Int,
+    login: Credentials
+  ) {
     self.ports = ports
     self.login = login
     let plan = load.plan
@@ -132,7 +140,8 @@ private struct LoadLoop {
       if side == wanted {
         client.publish(at: now, under: orders)
       } else if client.isIdle {
-        client.session = replace(client.session, by: wanted, in: client.vhost)
+        let port = wanted.flatMap { ports[$0]?.publishers }
+        client.session = replace(client.session, by: port, in: client.vhost)
         publishers[index].side = wanted
       }
       isObeyed =
@@ -142,8 +151,9 @@ private struct LoadLoop {
     for (index, (client, side)) in consumers.enumerated() {
       let wanted = orders.side(ofConsumer: client.queue.name)
       if side != wanted {
+        let port = wanted.flatMap { ports[$0]?.consumers }
         client.session = replace(
-          client.session, by: wanted, in: client.queue.name.vhost, prefetch: client.queue.prefetch)
+          client.session, by: port, in: client.queue.name.vhost, prefetch: client.queue.prefetch)
         consumers[index].side = wanted
       }
       client.consume(at: now, isDraining: orders.isDraining)
@@ -153,13 +163,13 @@ private struct LoadLoop {
   }
 
   private mutating func replace(
-    _ session: PolledSession?, by side: ClientOrders.Side?, in vhost: String, prefetch: Int = 0
+    _ session: PolledSession?, by port: Int?, in vhost: String, prefetch: Int = 0
   ) -> PolledSession? {
     if let session {
       session.feed(.stop)
       leaving.append(session)
     }
-    guard let port = side.flatMap({ ports[$0] }), let proxy = TCPEndpoint("127.0.0.1:\(port)")
+    guard let port, let proxy = TCPEndpoint("127.0.0.1:\(port)")
     else { return nil }
     var login = login
     login.virtualHost = vhost

@@ -132,6 +132,8 @@ extension RehearsalResult {
 }
 
 extension RehearsalResult.Run {
+  package var hasAcceptedFindings: Bool { account.findings?.contains(where: \.isAccepted) == true }
+
   /// Why it did not pass; nil if it did.
   package var trouble: String? {
     let lost = account.total.lost

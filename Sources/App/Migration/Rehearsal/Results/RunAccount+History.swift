@@ -31,6 +31,9 @@ extension RunAccount {
       record.resumed.map {
         "The script stopped in the step \($0.lastStep), and was resumed: \($0.error ?? "")"
       } + all.filter(\.isAccepted).map { "Accepted: \(text(of: $0))." }
+    let crashes = run.timeline.unexplainedCrashEvents.compactMap { BrokerCrash($0)?.outlined.text }
+    notes += crashes.uniqued().filter { text in !all.contains { $0.example.hasSuffix(text) } }
+      .prefix(5).map { "A node logged a crash outside its queues and channels: \($0)." }
     problems = all.filter { $0.verdict == .invalid }.map(text) + undrainedQueues(in: run)
     let unknown = all.filter { $0.verdict == .unknown }
     doubts = unknown.map(text) + run.doubts.filter { !unknown.map(\.doubt).contains($0) }
@@ -55,7 +58,8 @@ extension RunAccount {
     let streams = audit.messages.grouped {
       [Int($0.queue.rawValue), $0.program, $0.isByName ? 1 : 0]
     }
-    for stream in streams {
+    // What a consumer publishes while it handles messages has no steady rate.
+    for stream in streams where stream.count(where: \.isOfConsumer) * 2 <= stream.count {
       measure(
         stream[0].isByName ? \.namedPublisherPause : \.publisherPause,
         between: stream.compactMap(\.answeredAt?.milliseconds).sorted())

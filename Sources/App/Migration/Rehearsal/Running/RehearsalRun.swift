@@ -212,9 +212,10 @@ extension RehearsalPlan {
     for injection: Injection?, on clusters: RehearsalClusters, behind host: ApplicationHost
   ) async throws -> any RehearsalClients {
     guard let load else { return ApplicationClients(host, on: clusters, plan: recorded) }
-    var ports: [ClientOrders.Side: Int] = [:]
+    var ports: [ClientOrders.Side: GeneratedClients.Ports] = [:]
     for side in clusters.sides {
-      ports[side] = try await host.listen(for: clusters.nodes(of: side))
+      let nodes = clusters.nodes(of: side)
+      ports[side] = try await (host.listen(for: 0, nodes: nodes), host.listen(for: 1, nodes: nodes))
     }
     let habits = LoadState.Habits(
       redeclares: tested.conversionRelease.has(.relaxedRedeclaration), rebinds: injection != nil,

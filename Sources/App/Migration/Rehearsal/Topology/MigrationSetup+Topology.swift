@@ -12,7 +12,7 @@ extension MigrationSetup {
     _ export: TestExport, _ topology: MigrationTopology, programs: ApplicationPlan?,
     selection: QueueSelection, accepted: [String]
   ) throws {
-    var application = programs ?? ApplicationPlan(commands: ["stoat-clients"], kind: .plain)
+    var application = programs ?? ApplicationPlan(commands: GeneratedClients.names, kind: .plain)
     let own = application.definitions
     var definitions = try ApplicationImport(
       NamedText(name: "the test definitions", text: export.text)
