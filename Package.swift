@@ -646,7 +646,7 @@ let targets: [Target] = [
     [
       "Environment", "CanonicalJSON", "Features", "Harness", "Configurations",
       "RecordingProxy", "Report", "Program", "Requests", "Procedures", "Rehearsal", "TestSupport",
-      "Evidence", "Applications", "Store",
+      "Evidence", "Applications", "Store", "AMQP",
     ]),
   tests(
     .unit, "Tests/App/OracleTests",

@@ -34,6 +34,10 @@ DEFINITIONS = {
         {"vhost": "/", "name": name, "durable": True, "auto_delete": False, "arguments": arguments}
         for name, arguments in [("capture", {}), ("retry", RETRY), ("export", {})]
     ],
+    "bindings": [
+        {"vhost": "/", "source": "amq.topic", "destination": "capture", "destination_type": "queue"}
+        | {"routing_key": "pay.#", "arguments": {}}
+    ],
 }
 FORKING = {
     "rabbit_version": VERSION,
@@ -102,6 +106,20 @@ def drop_binding(script):
     return adding(script, f"check_rebind_1() {{ run old rabbitmqctl eval '{code}'; }}", UNVERIFIED)
 
 
+def narrow_binding(script):
+    """The generated key still matches the new binding, so only a comparison can notice."""
+    binding = '{binding, {resource, <<"/">>, exchange, <<"amq.topic">>}, <<"%s">>, Queue, []}'
+    code = (
+        'Queue = {resource, <<"/">>, queue, <<"capture">>}, '
+        f"rabbit_binding:add({binding % 'pay.*'}, <<>>), rabbit_binding:remove({binding % 'pay.#'}, <<>>)."
+    )
+    return adding(script, f"check_rebind_1() {{ run old rabbitmqctl eval '{code}'; }}", UNVERIFIED)
+
+
+def lost_its_binding(runs):
+    return runs[0]["problems"] == ["the queue capture has lost its binding from amq.topic with the key 'pay.#'"]
+
+
 def lost_what_its_log_lacks(runs):
     lines = [line.split() for line in Path("log").read_text().splitlines()]
     confirmed = {body for event, body in lines if event == "confirmed"}
@@ -135,6 +153,7 @@ CASES = {
     "retry": (forget_retry_queue, ["--inject", "none", "--retry-queues", "retry"], lost_retries),
     "no-ack": (without_acks, ["--inject", "kill@refill-1", "--backlog", "3000"], lost_only_with_the_kill),
     "shovel": (keep_shovel, ["--inject", "none"], stayed_classic),
+    "binding": (narrow_binding, ["--inject", "none", "--retry-queues", "retry"], lost_its_binding),
     "branch": (
         drop_binding,
         ["--inject", "none", "--app", f"exec {APP} publish", "--app", f"exec {APP} consume"],

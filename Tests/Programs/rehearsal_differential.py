@@ -3,7 +3,8 @@
 
     rehearsal_differential.py STOAT JOBS [NAME...]
 
-Both commands kill the only node once. It needs RabbitMQ 3.13.7.
+Both commands kill the only node once, unless a program fails the rehearsal without a fault.
+It needs RabbitMQ 3.13.7.
 """
 
 import json
@@ -36,8 +37,8 @@ PROGRAMS = {
     "consumer-wedges": ({"consumer": "wedges"}, "never-consumed-again"),
     "binds-once": ({"events": "binds-once"}, "never-consumed-again"),
 }
-# These depend on the moment of the kill, or on what the rehearsal does besides.
-BY_CHANCE = {"delivered-twice", "not-followed", "closed", "lost-in-dead-lettering", "unknown-outcome"}
+# These depend on which messages are in flight or waiting at the moment of the kill.
+BY_CHANCE = {"delivered-twice", "not-followed", "never-resent", "unknown-outcome", "unknown-recovery"}
 
 
 def definitions(choices):
@@ -50,11 +51,12 @@ def definitions(choices):
     return export({"jobs": jobs, "wait": wait}, {"events": "fanout"})
 
 
-def compare(stoat, directory, programs):
+def compare(stoat, directory, programs, has_fault):
     first, *others = FAULTS["kill"]
     steps = ", ".join(f"{{{step}}}" for step in [f"at: 8s, {first}", *others])
     (directory / "s.yaml").write_text(f"{{name: s, summary: S., tail: 7s, steps: [{steps}]}}")
-    command = [stoat, "compare", "--quiet", "--scenario", "s.yaml", "--rabbitmq", SOURCE]
+    scenario = "s.yaml" if has_fault else "none"
+    command = [stoat, "compare", "--quiet", "--scenario", scenario, "--rabbitmq", SOURCE]
     command += ["--nodes", "1", "--queue-types", "quorum", "--runs-directory", "compared"]
     result = subprocess.run([*command, *programs], cwd=directory, capture_output=True, check=False)
     record = json.loads(next(directory.glob("compared/2*/results.json")).read_text())
@@ -69,10 +71,10 @@ def run(stoat, name):
     for role in ("publish", "consume"):
         words = [sys.executable, str(PROGRAM), role, json.dumps(choices)]
         programs += ["--app", "exec " + shlex.join(words)]
-    status, compared = compare(stoat, directory, programs)
     result, runs = rehearse(
         stoat, directory, definitions(choices), "--inject", "kill@rebind-1", *programs
     )
+    status, compared = compare(stoat, directory, programs, has_fault=len(runs) > 1)
     rehearsed = kinds(runs[-1]["findings"])
     agrees = compared - BY_CHANCE == rehearsed - BY_CHANCE and status == result.returncode
     is_right = agrees and (expected in rehearsed if expected else status == 0)

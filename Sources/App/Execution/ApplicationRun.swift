@@ -109,7 +109,11 @@ package struct ApplicationRun: Sendable {
       }
       outcome = try await executor.run(clients: [], recorder: recorder)
     } catch {
-      host.note { record, _ in record.interruption = CommandFailure(error).message }
+      host.note { record, _ in
+        record.interrupt(
+          by: CommandFailure(error).message,
+          isRejection: (error as? SystemFailure)?.kind == .rejected)
+      }
       await host.stop()
       let steps = scripted.withLock { $0?.steps }
       _ = try? await onOwnThread { try store(host, steps: steps, after: recorder) }

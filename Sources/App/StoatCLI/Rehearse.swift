@@ -22,7 +22,7 @@ struct Rehearse: AsyncParsableCommand {
       runbook.md and migrate.sh, the script that it ran. It never connects to your cluster.
 
       Exit codes: 0 every run passed; 1 a confirmed message was lost or expired, a step failed, a \
-      queue ended with the wrong type or settings, a queue or channel crashed, or the target version \
+      queue crashed or ended with the wrong type, settings or bindings, or the target version \
       rejects rabbitmq.conf; 2 a run was inconclusive.
 
       Example:

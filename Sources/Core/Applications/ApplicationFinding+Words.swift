@@ -4,6 +4,7 @@ extension ApplicationFinding.Kind {
     switch self {
     case .stepFailed: (nil, "stopped")
     case .wrongQueue: (nil, "left a queue that differs from the plan")
+    case .messageChanged: (nil, "changed a message")
     case .brokerCrashed: (nil, "met a crash that no fault explains")
     case .notRehearsed: (nil, "was not fully tested")
     case .droppedAtLimit: ("message", "dropped or dead-lettered at a limit")
@@ -90,7 +91,8 @@ extension ApplicationFinding.Kind {
     case .deliveredTwice: "Make the consumer idempotent."
     case .staysClassic: "Declare it durable."
     case .refused, .checkFailed, .checkInconclusive, .unknownOutcome, .returned, .closed,
-      .notFollowed, .finished, .ignoredSIGTERM, .untested, .stepFailed, .wrongQueue, .brokerCrashed,
+      .notFollowed, .finished, .ignoredSIGTERM, .untested, .stepFailed, .wrongQueue,
+      .messageChanged, .brokerCrashed,
       .notRehearsed, .droppedAtLimit:
       ""
     }

@@ -27,6 +27,7 @@ package struct ApplicationFinding: Hashable, Sendable, JSONRecord {
     case checkFailed = "check-failed"
     case declaresClassic = "declares-classic"
     case wrongQueue = "wrong-queue"
+    case messageChanged = "message-changed"
     case brokerCrashed = "broker-crashed"
     case unsupportedProtocol = "unsupported-protocol"
     case unsupported, starved
@@ -115,7 +116,7 @@ extension ApplicationFinding.Kind {
       .lostInDeadLettering, .discarded, .expired, .deliveryLimit, .deadLetterUnroutable,
       .returnedNeverResent, .unroutable, .neverConsumed, .neverReconnected, .neverConsumedAgain,
       .stalled, .exited, .checkFailed, .declaresClassic, .stepFailed, .droppedAtLimit, .wrongQueue,
-      .brokerCrashed:
+      .messageChanged, .brokerCrashed:
       .invalid
     case .unsupported, .starved, .checkInconclusive, .neverConnected, .malformedFrames,
       .unknownOutcome, .unknownRecovery, .unknownHandling, .unsupportedProtocol, .helperFailed,
@@ -143,7 +144,7 @@ extension ApplicationFinding.Kind {
 
   /// Whether it is about the script or the nodes of a rehearsal, and not about a program.
   package var isAboutMigration: Bool {
-    [.stepFailed, .wrongQueue, .brokerCrashed, .notRehearsed].contains(self)
+    [.stepFailed, .wrongQueue, .messageChanged, .brokerCrashed, .notRehearsed].contains(self)
   }
 
   /// The kinds that can fail a run of `stoat compare --app`.

@@ -87,6 +87,9 @@ package struct MigrationAudit: Sendable {
     for text in (wrong + record.differences).prefix(Self.maxQueueFindings) {
       note(.wrongQueue, text)
     }
+    if let queue = record.alteringQueues.first {
+      note(.messageChanged, "the queue \(queue) delivered a message that was changed")
+    }
     if let reason = record.interruption { note(.notRehearsed, reason) }
   }
 

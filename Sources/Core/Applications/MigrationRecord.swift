@@ -71,14 +71,25 @@ package struct MigrationRecord: Hashable, Sendable, JSONRecord {
   package var executions: [Execution] = []
   /// Empty if the script failed.
   package var queues: [Queue] = []
-  /// The arguments and policy keys of converted queues that are not the proposed ones.
+  /// The bindings and settings that the script should have kept or made, and has not.
   package var differences: [String] = []
+  /// The settings that have changed, and that the user's own files may have changed on purpose.
+  package var changes: [String] = []
+  /// The queues that delivered a generated message with another body or other properties.
+  package var alteringQueues: [String] = []
   /// Why Stoat could not finish the run.
-  package var interruption: String?
+  package private(set) var interruption: String?
 
   package init(hasOwnClients: Bool, accepted: [String]) {
     self.hasOwnClients = hasOwnClients
     self.accepted = accepted
+  }
+
+  /// `isRejection` says that an upgraded node has refused its configuration, which fails the step.
+  package mutating func interrupt(by reason: String, isRejection: Bool) {
+    interruption = reason
+    guard isRejection, let step = steps.last else { return }
+    executions.append(Execution(isWayBack: false, lastStep: step.name, error: reason))
   }
 
   /// The executions that stopped, and that another one in the same direction continued.
@@ -96,6 +107,8 @@ package struct MigrationRecord: Hashable, Sendable, JSONRecord {
     record.executions = try field("executions", \.executions, .list(.record))
     record.queues = try field("queues", \.queues, .list(.record))
     record.differences = try field("differences", \.differences, .list(.string))
+    record.changes = try field("changes", \.changes, .list(.string))
+    record.alteringQueues = try field("altering_queues", \.alteringQueues, .list(.string))
     record.interruption = try field(
       "interruption", \.interruption, .optional(.string), omitting: nil)
     return record

@@ -134,7 +134,12 @@ struct RunPhases: Sendable {
       recordsElections: plan.allGroups.contains { $0.traffic.bursts != nil },
       onRejection: { rejection.record($0) })
     if let script = executor.script {
-      try await script(ScriptedFaults(injector))
+      do {
+        try await script(ScriptedFaults(injector))
+      } catch {
+        try rejection.check()
+        throw error
+      }
       try await pool.enter(.recovery)
       return []
     }

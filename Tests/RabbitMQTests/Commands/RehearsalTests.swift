@@ -67,6 +67,7 @@ private struct RehearsalDirectory {
       ssl_options.certfile = /nowhere/server.pem
       default_pass = TOPSECRET
       other_plugin.mode = fast
+      classic_queue.default_version = 1
       """)
     let result = try await directory.stoat(
       "rehearse", "--definitions", "export.json", "--rabbitmq-conf", "rabbitmq.conf", "--route",
@@ -74,7 +75,8 @@ private struct RehearsalDirectory {
     let (path, json) = try directory.record(in: "runs")
     #expect(result.ending == .exited(1) && json["runs"] == [], "\(result.output)\(result.errors)")
     let rejected = try JSONReader(json, path: "").member("rejected_settings").array()
-    #expect(try rejected.map { try $0.string().hasSuffix("delay_range.min") } == [true])
+    let keys = try rejected.map { try $0.string().split(separator: ".").last }
+    #expect(keys == ["min", "default_version"])
     #expect(json.text().contains("not validate these settings: other_plugin.mode."))
     #expect(!(json.text() + result.output + result.errors).contains("TOPSECRET"))
     #expect(try await directory.stoat("verify", path).succeeded)

@@ -2,6 +2,7 @@ import CanonicalJSON
 package import Configurations
 import Environment
 package import Features
+import Harness
 import Program
 
 /// The steps of a migration. The script, the runbook and the rehearsal all come from this value.
@@ -124,6 +125,10 @@ package struct Procedure: Sendable {
     for (name, kind) in names {
       var problem: String?
       if name.utf8.contains(where: { $0 < 32 }) { problem = "has a control character" }
+      if kind == "virtual host", name.isEmpty { problem = "is empty" }
+      if kind == "virtual host", name.contains(QualifiedName.separator) {
+        problem = "contains \"\(QualifiedName.separator)\", which histories reserve"
+      }
       if kind == "queue", name.utf8.count > longestName {
         problem = "has more than \(longestName) bytes, which leaves no room for a holding queue"
       }

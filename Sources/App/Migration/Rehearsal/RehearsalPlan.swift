@@ -62,6 +62,12 @@ package struct RehearsalPlan: Sendable {
     topology = try Self.topology(
       of: files.replacingDefinitions(with: export.text), selection, versions, notices: nil)
     var plan = try Self.testPlan(input, on: versions.sourceSystem, notices: notices)
+    let federation = topology.links.contains { $0.kind != .shovel } ? ["rabbitmq_federation"] : []
+    let plugins = plan.cluster.configuration.plugins + ["rabbitmq_shovel"] + federation
+    plan.cluster.configuration.plugins = plugins.uniqued()
+    let nodes = plan.cluster.nodes
+    procedure = try Procedure(whole, route: route, nodes: nodes, stops: versions.stops)
+    tested = try Procedure(topology, route: route, nodes: nodes, stops: versions.stops)
     setup = try MigrationSetup(
       export, topology, programs: plan.application, selection: selection,
       accepted: Self.accepted(by: input))
@@ -73,12 +79,6 @@ package struct RehearsalPlan: Sendable {
       : nil
     settingsCheck = try await SettingsCheck(
       files.nodeFiles?.written ?? [], from: versions.installation, to: versions.upgrades)
-    let federation = topology.links.contains { $0.kind != .shovel } ? ["rabbitmq_federation"] : []
-    let plugins = plan.cluster.configuration.plugins + ["rabbitmq_shovel"] + federation
-    plan.cluster.configuration.plugins = plugins.uniqued()
-    let nodes = plan.cluster.nodes
-    procedure = try Procedure(whole, route: route, nodes: nodes, stops: versions.stops)
-    tested = try Procedure(topology, route: route, nodes: nodes, stops: versions.stops)
     let generated = procedure
     script = try input.script.map { try EditedScript(at: $0, replacing: generated) }
     injections = try Injection.list(input.inject, in: tested)
@@ -194,8 +194,8 @@ package struct RehearsalPlan: Sendable {
     let clients =
       load.map { load in
         "Clients published \(input.rate) messages per second on \(load.streams.count) routes, and "
-          + "kept up to \(input.backlog) in each queue without a TTL; a larger backlog makes the "
-          + "pauses longer. Their messages were persistent, and had at most 20 kB."
+          + "kept up to \(input.backlog) in each queue, within its limits; a larger backlog makes "
+          + "the pauses longer. Their messages were persistent, and had at most 20 kB."
       } ?? "The clients were your programs."
     return notes + [
       clients, "All nodes ran on one machine, with a net tick time of \(cluster.netTick.written).",

@@ -23,14 +23,14 @@ struct SettingsCheck: Sendable {
   ) async throws {
     let others = later.filter { $0.version != source?.version }.sorted { $0.release < $1.release }
     guard let source, !settings.isEmpty, !others.isEmpty else { return }
-    unchecked = try await Self.problems(of: settings, on: source).map(\.key)
-    var open = settings.filter { !unchecked.contains($0.key) }
+    unchecked = try await Self.problems(of: settings, on: source).map(\.key).uniqued()
+    var known = Set(unchecked)
     for installation in others {
-      for (key, isUnknown) in try await Self.problems(of: open, on: installation) {
+      for (key, isUnknown) in try await Self.problems(of: settings, on: installation)
+      where known.insert(key).inserted {
         rejections.append(
           "RabbitMQ \(installation.version) does not boot with "
             + (isUnknown ? "the key \(key)" : "your value of \(key)"))
-        open.removeAll { $0.key == key }
       }
     }
   }

@@ -190,7 +190,7 @@ struct ConsumeTap {
     let name = run.topology[queue].plan.name
     run.note(
       .wrongQueue, of: 0,
-      "\(name) delivered a message that the export does not route there")
+      "the queue \(name) delivered a message that the export does not route there")
   }
 
   mutating func take(bodyBytes: Int, _ run: inout Recording) {

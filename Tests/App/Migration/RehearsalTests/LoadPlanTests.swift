@@ -1,3 +1,4 @@
+import AMQP
 import CanonicalJSON
 import Environment
 import RecordingProxy
@@ -101,6 +102,31 @@ import Testing
     #expect(load.unfilled.map(\.name).sorted() == ["dead", "huge"])
     let backlogs = try ["small", "huge", "dead", "ring"].map { try stream($0, in: load).backlog }
     #expect(backlogs == [300, 200, 5, 15])
+  }
+
+  @Test func aQueueWithAShortTTLHasNoBacklog() async throws {
+    let times: [Int64] = [5_000, 119_000, 120_000, 900_000]
+    let load = try await load(times.map { ("q\($0)", ["x-message-ttl": .integer($0)]) })
+    #expect(try times.map { try stream("q\($0)", in: load).backlog } == [0, 0, 200, 200])
+  }
+
+  @Test(arguments: ["nothing", "dead letter", "body", "user", "expiration"])
+  func aChangedMessageIsNoticed(change: String) async throws {
+    let habits = LoadState.Habits(redeclares: true, rebinds: true, rejects: true, user: "app")
+    var altered = 0
+    let state = try await LoadState(load([("work", [:])]), habits: habits) { _ in altered += 1 }
+    var message = state.message(number: 6, ofStream: 0).1
+    if change == "body" { message.body = [] }
+    if change == "user" { message.properties.userID = nil }
+    if change == "expiration" || change == "dead letter" { message.properties.expiration = nil }
+    if change == "dead letter" { message.properties.headers = ["x-death": .array([])] }
+    let arguments = DeliverArguments(
+      consumerTag: "", deliveryTag: 1, redelivered: false, exchange: "", routingKey: "work")
+    state.verify(
+      ChannelDelivery(
+        incarnation: 1, arguments: arguments, properties: message.properties, body: message.body),
+      from: QueueName(vhost: "/", name: "work"))
+    #expect(altered == (change == "nothing" || change == "dead letter" ? 0 : 1))
   }
 
   @Test func aRetryQueueWithALimitIsNotOverfilled() async throws {

@@ -46,7 +46,7 @@ import Testing
       ProjectFiles.root + "/Tests/Fixtures/rehearsal-2.tar.gz", acceptsRehearsal: true)
     let files = try #require(RehearsalFiles(at: directory))
     let account = try files.read().runs[0].account
-    #expect(account.verdict == .invalid && account.total.lost == 8)
+    #expect(account.verdict == .invalid && account.total.lost == 36)
     if !file.isEmpty {
       let edited = try Paths.text(of: files.path(file)).replacing(text, with: replacement)
       try files.collection.directory.write(Array(edited.utf8), to: files.path(file))

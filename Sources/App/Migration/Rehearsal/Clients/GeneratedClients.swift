@@ -40,11 +40,13 @@ final class GeneratedClients: RehearsalClients {
   private let ports: [ClientOrders.Side: Ports]
   private let login: Credentials
   private let nodes: Int
+  private let noteAltered: @Sendable (QueueName) -> Void
 
   init(
     _ plan: LoadPlan, habits: LoadState.Habits, ports: [ClientOrders.Side: Ports], nodes: Int,
-    login: Credentials
+    login: Credentials, noteAltered: @escaping @Sendable (QueueName) -> Void
   ) {
+    self.noteAltered = noteAltered
     self.plan = plan
     self.habits = habits
     self.ports = ports
@@ -89,7 +91,7 @@ final class GeneratedClients: RehearsalClients {
 
   private func run() {
     while state.withLock({ $0.orders == nil && !$0.isClosed }) { usleep(10_000) }
-    let load = LoadState(plan, habits: habits)
+    let load = LoadState(plan, habits: habits, noteAltered: noteAltered)
     var loop = LoadLoop(load, ports: ports, nodes: nodes, login: login)
     while let orders = state.withLock({ $0.isClosed ? nil : $0.orders }) {
       let start = state.withLock { $0.stepStart }

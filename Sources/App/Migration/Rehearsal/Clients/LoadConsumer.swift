@@ -48,6 +48,7 @@ final class LoadConsumer {
   }
 
   func take(_ event: ChannelEvent, at now: Instant) {
+    if case .delivered(let delivery) = event { load.verify(delivery, from: queue.name) }
     switch event {
     // Holding it again would use up its delivery limit.
     case .delivered(let delivery) where delivery.arguments.redelivered: ack(delivery, at: now)
@@ -74,7 +75,7 @@ final class LoadConsumer {
       lastSettlement = now
       submit(.publish(copy))
     }
-    let backlog = isDraining ? 0 : queue.backlog(of: load.plan.backlog)
+    let backlog = isDraining ? 0 : queue.backlog
     while !held.isEmpty, backlog == 0 || load.depth(of: queue.name) > backlog {
       let isSlow = queue.isFull && !load.makesRoom && !isDraining
       if isSlow, now - lastSettlement < .seconds(1) { return }
@@ -114,9 +115,10 @@ final class LoadConsumer {
     properties.type = nil
     properties.headers = load.plan.streams[index].route.headers
     properties.messageID = "\(load.newToken())"
-    let copy = Publication(
+    var copy = Publication(
       exchange: delivery.arguments.exchange, routingKey: delivery.arguments.routingKey,
       mandatory: false, properties: properties, body: delivery.body)
+    copy.seal()
     republished[submit(.publish(copy))] = delivery.reference
     if copy.exchange != load.plan.streams[index].route.exchange { lateRetry = copy }
   }

@@ -55,7 +55,7 @@ struct LoadPlan: Sendable {
   private(set) var consumed: [QueueName] = []
   /// The queues that reject publishes at a limit, and are not full.
   private(set) var unfilled: [QueueName] = []
-  let backlog: Int
+  private let backlog: Int
   /// The queues that a TTL or a shovel empties.
   private let forwarding: Set<QueueName>
 
@@ -184,9 +184,13 @@ struct LoadPlan: Sendable {
       }
       streams[index].interval = (limited + [.seconds(streams.count) / rate]).max() ?? .zero
       guard stream.route.exchange.isEmpty else { continue }
+      if stream.isDirect {
+        let (wanted, interval) = (backlog, streams[index].interval)
+        queues[stream.path.ends[0]]?.keepBacklog(of: wanted, fedEvery: interval)
+      }
       let all = (stream.path.passed + stream.path.ends).compactMap { queues[$0] }
       if stream.isDirect {
-        streams[index].backlog = all[0].isFull ? all[0].fill ?? 0 : all[0].backlog(of: backlog)
+        streams[index].backlog = all[0].isFull ? all[0].fill ?? 0 : all[0].backlog
       } else if all.allSatisfy({ $0.capacity ?? .max > backlog * 10 }) {
         streams[index].backlog = backlog
       }

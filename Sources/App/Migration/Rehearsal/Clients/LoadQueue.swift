@@ -11,6 +11,8 @@ struct LoadQueue: Sendable {
   /// What RabbitMQ 4 may count towards a limit in bytes, with the properties.
   private static let storedSize: Int64 = 400
   private static let maxPrefetch = 20
+  /// With a shorter one, a pause of the publishers alone could expire the backlog.
+  private static let minTTLForBacklog = Duration.seconds(120)
 
   let name: QueueName
   /// What an unchanged client declares and binds; nil and empty for a stand-in.
@@ -25,6 +27,8 @@ struct LoadQueue: Sendable {
   private(set) var ttl: Duration?
   /// Whether the clients keep it at its limit.
   var isFull = false
+  /// How many messages its consumer keeps in it.
+  private(set) var backlog = 0
 
   init(standIn name: QueueName) { self.name = name }
 
@@ -55,6 +59,12 @@ struct LoadQueue: Sendable {
 
   var prefetch: Int { min(Self.maxPrefetch, max(1, (capacity ?? .max) / 2)) }
 
-  /// The part of `wanted` that its consumer can keep without losing a message to a limit.
-  func backlog(of wanted: Int) -> Int { ttl == nil ? min(wanted, (capacity ?? .max) / 2) : 0 }
+  /// Takes the part of `wanted` that fills at most half of it, and that waits for at most a tenth
+  /// of its TTL. It gets a message at least every `interval`.
+  mutating func keepBacklog(of wanted: Int, fedEvery interval: Duration) {
+    backlog = min(wanted, (capacity ?? .max) / 2)
+    if let ttl {
+      backlog = ttl < Self.minTTLForBacklog ? 0 : min(backlog, Int(ttl / 10 / interval))
+    }
+  }
 }

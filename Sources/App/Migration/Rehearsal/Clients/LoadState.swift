@@ -31,10 +31,12 @@ final class LoadState {
   /// Whether the consumers of full queues catch up.
   var makesRoom = false
   private let hasByteLimit: Bool
+  private let noteAltered: (QueueName) -> Void
   private var depths: [QueueName: Int] = [:]
   private var lastToken: UInt64 = 0
 
-  init(_ plan: LoadPlan, habits: Habits) {
+  init(_ plan: LoadPlan, habits: Habits, noteAltered: @escaping (QueueName) -> Void) {
+    self.noteAltered = noteAltered
     self.plan = plan
     self.habits = habits
     hasByteLimit = plan.queues.values.contains(where: \.hasByteLimit)
@@ -64,10 +66,18 @@ final class LoadState {
     if number % 3 == 0 { properties.expiration = Self.expiration }
     let size = number % 50 == 0 && !hasByteLimit ? Self.largeBodySize : LoadQueue.bodySize
     let label = Array("\(token)".utf8)
-    let publication = Publication(
+    var publication = Publication(
       exchange: stream.route.exchange, routingKey: stream.route.key, mandatory: false,
       properties: properties, body: label + Array(repeating: 32, count: size - label.count))
+    publication.seal()
     return (token, publication)
+  }
+
+  /// Reports a message that is no longer what was published. A dead letter loses its expiration.
+  func verify(_ delivery: ChannelDelivery, from queue: QueueName) {
+    var properties = delivery.properties
+    if properties.headers?["x-death"] != nil { properties.expiration = properties.replyTo }
+    if properties.correlationID != properties.checksum(with: delivery.body) { noteAltered(queue) }
   }
 
   private func handling(ofMessage number: Int, in stream: LoadPlan.Stream) -> Handling? {
@@ -79,5 +89,21 @@ final class LoadState {
     }
     guard number % 10 == 7, stream.isDirect else { return nil }
     return plan.queues[stream.path.ends[0]]?.capacity == nil ? .republish : nil
+  }
+}
+
+extension Publication {
+  /// Adds a checksum, and a copy of the expiration that outlasts dead-lettering.
+  mutating func seal() {
+    properties.replyTo = properties.expiration
+    properties.correlationID = properties.checksum(with: body)
+  }
+}
+
+extension BasicProperties {
+  fileprivate func checksum(with body: [UInt8]) -> String {
+    let fields = [messageID, appID, type, userID, expiration, "\(isPersistent)", "\(body.count)"]
+    let text = fields.map { $0 ?? "" }.joined(separator: " ")
+    return String(FNV1a.hash64(Array(text.utf8) + body.prefix(LoadQueue.bodySize)), radix: 16)
   }
 }

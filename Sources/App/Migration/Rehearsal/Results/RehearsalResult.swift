@@ -132,7 +132,10 @@ extension RehearsalResult {
 }
 
 extension RehearsalResult.Run {
-  package var hasAcceptedFindings: Bool { account.findings?.contains(where: \.isAccepted) == true }
+  /// Whether it shows something that the user has allowed, by `--accept` or by edited files.
+  package var hasCaveats: Bool {
+    account.findings?.contains(where: \.isAccepted) == true || account.hasChanges
+  }
 
   /// Why it did not pass; nil if it did.
   package var trouble: String? {

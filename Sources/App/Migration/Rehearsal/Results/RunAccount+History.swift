@@ -16,6 +16,7 @@ extension RunAccount {
     let all = run.application?.findings ?? []
     verdict = judged.verdict
     findings = all
+    hasChanges = !record.changes.isEmpty
     countTraffic(of: audit)
     count(losses.missing, despite: all.filter(\.isAccepted))
     faults = run.faultCourses.compactMap {
@@ -31,6 +32,7 @@ extension RunAccount {
       record.resumed.map {
         "The script stopped in the step \($0.lastStep), and was resumed: \($0.error ?? "")"
       } + all.filter(\.isAccepted).map { "Accepted: \(text(of: $0))." }
+    notes += record.changes.prefix(20).map { "With your files, \($0)." }
     let crashes = run.timeline.unexplainedCrashEvents.compactMap { BrokerCrash($0)?.outlined.text }
     notes += crashes.uniqued().filter { text in !all.contains { $0.example.hasSuffix(text) } }
       .prefix(5).map { "A node logged a crash outside its queues and channels: \($0)." }

@@ -81,6 +81,7 @@ struct RehearsalRun {
   }
 
   private mutating func migrate() async throws {
+    let before = try await RoutingSettings(of: clusters.old)
     try await clients.start()
     let isComplete = try await performSteps()
     enter("after")
@@ -94,7 +95,7 @@ struct RehearsalRun {
       on: clusters.nodes(of: orders.finalSide),
       others: [TestExport.standInVhost: clusters.nodes(of: .old)])
     let listed = try await clusters.listQueues()
-    if isComplete { try await noteQueues(listed) }
+    if isComplete { try await noteQueues(listed, after: before) }
   }
 
   private mutating func enter(_ step: String) {
@@ -171,7 +172,9 @@ struct RehearsalRun {
   }
 
   /// Records what the nodes themselves say, not the script.
-  private func noteQueues(_ listed: [ClientOrders.Side: [ListedQueue]]) async throws {
+  private func noteQueues(
+    _ listed: [ClientOrders.Side: [ListedQueue]], after before: RoutingSettings
+  ) async throws {
     let isBack = injection?.kind == .back
     let side = isBack ? .old : clusters.sides[clusters.sides.count - 1]
     let types = Dictionary((listed[side] ?? []).map { ($0.name, $0.type) }) { first, _ in first }
@@ -184,16 +187,19 @@ struct RehearsalRun {
         $0.label, expected: $0.moves && !isBack ? "quorum" : $0.declaredType,
         found: types[$0.qualifiedName])
     }
-    var differences: [String] = []
+    let (kept, changes) = try await before.compare(
+      with: RoutingSettings(of: clusters[side]), of: plan.topology, isBack: isBack)
+    let isEdited = plan.script?.hasEditedFiles == true
+    var differences = kept
     // The proposal does not describe what edited files create.
-    if queues.allSatisfy({ $0.expected == $0.found }), !isBack, plan.script?.hasEditedFiles != true
-    {
+    if queues.allSatisfy({ $0.expected == $0.found }), !isBack, !isEdited {
       let proposal = plan.topology.proposal
-      differences = try await clusters[side].differences(of: proposal.queues, from: proposal)
+      differences += try await clusters[side].differences(of: proposal.queues, from: proposal)
     }
     host.note { record, _ in
       record.queues = queues
       record.differences = differences
+      record.changes = isEdited ? changes : []
     }
   }
 }
@@ -221,6 +227,13 @@ extension RehearsalPlan {
       redeclares: tested.conversionRelease.has(.relaxedRedeclaration), rebinds: injection != nil,
       rejects: injection == nil || injection?.kind == .back, user: clusters.credentials.user)
     return GeneratedClients(
-      load, habits: habits, ports: ports, nodes: tested.nodes, login: clusters.credentials)
+      load, habits: habits, ports: ports, nodes: tested.nodes, login: clusters.credentials
+    ) { queue in
+      host.note { record, _ in
+        if !record.alteringQueues.contains(queue.label) {
+          record.alteringQueues.append(queue.label)
+        }
+      }
+    }
   }
 }
