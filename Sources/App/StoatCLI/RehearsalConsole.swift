@@ -70,7 +70,7 @@ struct RehearsalConsole: Sendable {
 
 extension RehearsalResult {
   fileprivate func summary(ending: [Block] = []) -> String {
-    let details = runs.filter { $0.trouble != nil || $0.hasCaveats }.map {
+    let details = runs.filter { $0.trouble != nil || $0.account.hasCaveats }.map {
       Block.section("Run with \($0.title)", $0.findings)
     }
     let blocks: [Block] = [.text(headline), .text(pauses), .table(overview)] + details + ending

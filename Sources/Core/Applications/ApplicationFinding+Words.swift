@@ -5,6 +5,7 @@ extension ApplicationFinding.Kind {
     case .stepFailed: (nil, "stopped")
     case .wrongQueue: (nil, "left a queue that differs from the plan")
     case .messageChanged: (nil, "changed a message")
+    case .repliesLost: (nil, "separated a caller from its responders")
     case .brokerCrashed: (nil, "met a crash that no fault explains")
     case .notRehearsed: (nil, "was not fully tested")
     case .droppedAtLimit: ("message", "dropped or dead-lettered at a limit")
@@ -91,7 +92,7 @@ extension ApplicationFinding.Kind {
     case .deliveredTwice: "Make the consumer idempotent."
     case .staysClassic: "Declare it durable."
     case .refused, .checkFailed, .checkInconclusive, .unknownOutcome, .returned, .closed,
-      .notFollowed, .finished, .ignoredSIGTERM, .untested, .stepFailed, .wrongQueue,
+      .notFollowed, .finished, .ignoredSIGTERM, .untested, .stepFailed, .repliesLost, .wrongQueue,
       .messageChanged, .brokerCrashed,
       .notRehearsed, .droppedAtLimit:
       ""

@@ -28,6 +28,7 @@ package struct ApplicationFinding: Hashable, Sendable, JSONRecord {
     case declaresClassic = "declares-classic"
     case wrongQueue = "wrong-queue"
     case messageChanged = "message-changed"
+    case repliesLost = "replies-lost"
     case brokerCrashed = "broker-crashed"
     case unsupportedProtocol = "unsupported-protocol"
     case unsupported, starved
@@ -116,7 +117,7 @@ extension ApplicationFinding.Kind {
       .lostInDeadLettering, .discarded, .expired, .deliveryLimit, .deadLetterUnroutable,
       .returnedNeverResent, .unroutable, .neverConsumed, .neverReconnected, .neverConsumedAgain,
       .stalled, .exited, .checkFailed, .declaresClassic, .stepFailed, .droppedAtLimit, .wrongQueue,
-      .messageChanged, .brokerCrashed:
+      .messageChanged, .repliesLost, .brokerCrashed:
       .invalid
     case .unsupported, .starved, .checkInconclusive, .neverConnected, .malformedFrames,
       .unknownOutcome, .unknownRecovery, .unknownHandling, .unsupportedProtocol, .helperFailed,
@@ -144,7 +145,8 @@ extension ApplicationFinding.Kind {
 
   /// Whether it is about the script or the nodes of a rehearsal, and not about a program.
   package var isAboutMigration: Bool {
-    [.stepFailed, .wrongQueue, .messageChanged, .brokerCrashed, .notRehearsed].contains(self)
+    [.stepFailed, .wrongQueue, .messageChanged, .repliesLost, .brokerCrashed, .notRehearsed]
+      .contains(self)
   }
 
   /// The kinds that can fail a run of `stoat compare --app`.

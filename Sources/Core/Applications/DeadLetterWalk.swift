@@ -39,6 +39,9 @@ struct DeadLetterWalk {
     case other
   }
 
+  /// That of RabbitMQ 4, which a queue may get during a migration.
+  private static let defaultDeliveryLimit = 20
+
   private let history: MessageTrails
   private let policies: [DropPolicy]
   private let liveness: LivenessPlan
@@ -82,7 +85,10 @@ struct DeadLetterWalk {
 
   func mayOverflow(_ queue: QueueID) -> Bool {
     let policy = policy(of: queue)
-    let canFill = policy.maxLengthBytes != nil || history.trails.count > policy.maxLength ?? .max
+    let bytes = history.record.migration?.publishedBytes ?? .max
+    let canFill =
+      policy.maxLengthBytes.map { bytes > $0 } == true
+      || history.trails.count > policy.maxLength ?? .max
     return policy.dropsHead && canFill
   }
 
@@ -135,10 +141,11 @@ struct DeadLetterWalk {
     return leave(trail, stay, by: .other, at: stay.enteredAt)
   }
 
-  /// Why a message reached a dead-letter queue instead of its own consumers, which never turned it
-  /// down; nil if it did not.
+  /// Why a message reached a dead-letter queue instead of its own consumers, which neither rejected
+  /// it nor used up its delivery limit; nil if it did not.
   func diversion(of trail: MessageTrail) -> (kind: ApplicationFinding.Kind, text: String)? {
-    guard !trail.first.isAcked, !trail.wasDiscarded, trail.first.state != .requeued,
+    guard !trail.first.isAcked, !trail.wasDiscarded,
+      trail.first.deliveries <= policy(of: trail.queue).deliveryLimit ?? Self.defaultDeliveryLimit,
       history.uses[trail.queue]?.consumers.isEmpty == false, let later = trail.later.first,
       !hops(of: trail).contains(where: { $0.queue == trail.queue && $0.isShovel })
     else { return nil }

@@ -90,6 +90,12 @@ package struct MigrationAudit: Sendable {
     if let queue = record.alteringQueues.first {
       note(.messageChanged, "the queue \(queue) delivered a message that was changed")
     }
+    for program in record.separatedCallers {
+      note(
+        .repliesLost,
+        "program \(program + 1) uses direct reply-to, and got no replies while its responders used "
+          + "the other cluster; move them together")
+    }
     if let reason = record.interruption { note(.notRehearsed, reason) }
   }
 

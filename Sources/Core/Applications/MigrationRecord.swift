@@ -77,6 +77,10 @@ package struct MigrationRecord: Hashable, Sendable, JSONRecord {
   package var changes: [String] = []
   /// The queues that delivered a generated message with another body or other properties.
   package var alteringQueues: [String] = []
+  /// The programs that used direct reply-to while its responders were on the other cluster.
+  package var separatedCallers: [Int] = []
+  /// The size of all publishes with their properties, which bounds what any queue has held.
+  package var publishedBytes = 0
   /// Why Stoat could not finish the run.
   package private(set) var interruption: String?
 
@@ -109,6 +113,9 @@ package struct MigrationRecord: Hashable, Sendable, JSONRecord {
     record.differences = try field("differences", \.differences, .list(.string))
     record.changes = try field("changes", \.changes, .list(.string))
     record.alteringQueues = try field("altering_queues", \.alteringQueues, .list(.string))
+    record.separatedCallers = try field(
+      "separated_callers", \.separatedCallers, .list(.count), omitting: [])
+    record.publishedBytes = try field("published_bytes", \.publishedBytes, .count, omitting: 0)
     record.interruption = try field(
       "interruption", \.interruption, .optional(.string), omitting: nil)
     return record

@@ -81,6 +81,32 @@ import Testing
     #expect(try talk.findings() == [isMigration ? "dropped-at-limit" : "unknown-outcome": 1])
   }
 
+  @Test(arguments: [(100, "dropped-at-limit"), (1 << 30, "broker")])
+  func aLimitInBytesMustBeWithinReach(limit: Int32, kind: String) throws {
+    let talk = try conversation(["x-max-length-bytes": .int32(limit)])
+    talk.migrate(accepting: ["dropped-at-limit"])
+    _ = try confirmed("first", in: talk)
+    try talk.deliver(confirmed("second", in: talk))
+    #expect(try talk.findings() == [kind: 1])
+  }
+
+  /// A consumer that shuts down requeues what it has prefetched; one that keeps failing uses up
+  /// the delivery limit by itself.
+  @Test(arguments: [(1, 1), (21, 0)]) func aRequeueIsNoRejection(requeues: Int, diverted: Int)
+    throws
+  {
+    let talk = try conversation()
+    talk.migrate()
+    let content = try confirmed("order", in: talk)
+    for _ in 0..<requeues {
+      try talk.deliver(content, acks: false)
+      try talk.reject(requeue: true)
+    }
+    talk.wait(1)
+    try talk.deliver(Conversation.deadLetter(content), from: "dead")
+    #expect(try talk.findings()["dropped-at-limit"] ?? 0 == diverted)
+  }
+
   @Test(arguments: [false, true]) func aShovelledMessageMustArrive(isLost: Bool) throws {
     let talk = try conversation([:])
     let source = QueueName(vhost: "/", name: "outgoing")

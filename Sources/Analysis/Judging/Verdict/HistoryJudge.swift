@@ -61,7 +61,8 @@ package struct HistoryJudge: Sendable {
       plan.criteria.unlimitedQueues = limits.filter { ($0.limit ?? 0) < 0 }.map(\.id)
       plan.criteria.datesLosses = !plan.schedule.steps.isEmpty
     }
-    plan.criteria.allowances = plan.queueAllowances
+    // In a rehearsal, a limit explains only the losses that the attribution lists.
+    plan.criteria.allowances = attribution?.migration == nil ? plan.queueAllowances : []
     if plan.criteria.rules >= .account, isPlanKnown, plan.application == nil {
       plan.criteria.atMostOnceSources = plan.atMostOnceSources
     }

@@ -6,7 +6,7 @@ package struct RehearsalInput: Sendable {
   /// The entry of `accepted` with which the script is resumed with `--accept`.
   static let scriptFindings = "script-findings"
   /// The entries of `accepted` that only a rehearsal has.
-  static let ownFindings = ["dropped-at-limit", "broker-crashed", scriptFindings]
+  static let ownFindings = ["dropped-at-limit", "replies-lost", "broker-crashed", scriptFindings]
   /// All that `accepted` may name.
   package static let acceptableFindings = ApplicationOptions.acceptableFindings + ownFindings
 

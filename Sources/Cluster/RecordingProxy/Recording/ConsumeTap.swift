@@ -62,13 +62,14 @@ struct ConsumeTap {
 
   /// Notes a queue that only RabbitMQ has.
   func noteGap(_ queue: String, _ run: inout Recording) {
-    if run.isModel, queue.hasPrefix("amq.rabbitmq.reply-to") {
+    if run.isModel, queue.hasPrefix(Recording.directReplyTo) {
       run.note(.unsupported, of: program, "it used direct reply-to")
     }
   }
 
   mutating func request(_ action: Action, from name: String, noAck: Bool, _ run: inout Recording) {
     noteGap(name, &run)
+    if name == Recording.directReplyTo { run.programs[program].callsDirectly = true }
     let session = run.topology.follow(name, in: sessions.virtualHost).map {
       sessions.session(of: $0, noAck ? .consumeAutomatically : .consume, &run)
     }

@@ -44,6 +44,9 @@ struct ProgramWatch {
   var isConsumer = false
   /// The queues to which it has published through the default exchange.
   var namedQueues: Set<QueueID> = []
+  /// Whether it has subscribed to direct replies, and whether it has sent any.
+  var callsDirectly = false
+  var repliesDirectly = false
   /// Whether a step keeps it down or paused.
   var isInterrupted = false
   var hasExited = false

@@ -62,6 +62,12 @@ struct PublishTap {
     }
     run.programs[program].summary.published += 1
     count(Flow.Route(exchange: exchange, key: key, headers: headers), along: route, &run)
+    // RabbitMQ adds headers to a dead letter.
+    run.migration?.publishedBytes +=
+      Int(clamping: min(header.bodySize, 1 << 32)) + header.payload.count + 1_000
+    if exchange.isEmpty, key.hasPrefix(Recording.directReplyTo) {
+      run.programs[program].repliesDirectly = true
+    }
     if exchange.isEmpty { run.programs[program].namedQueues.formUnion(route.queues) }
     var facts = PublishFacts()
     facts.program = UInt8(program)

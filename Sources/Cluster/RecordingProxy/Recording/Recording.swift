@@ -28,6 +28,8 @@ struct Recording {
     var count = 1
   }
 
+  static let directReplyTo = "amq.rabbitmq.reply-to"
+
   var early: [EarlyPublishes] = []
   /// Nil before the first fault.
   private(set) var faults: FaultPeriod?

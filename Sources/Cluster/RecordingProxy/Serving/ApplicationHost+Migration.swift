@@ -20,6 +20,17 @@ extension ApplicationHost {
     }
   }
 
+  /// The programs that receive direct replies, and those that send them.
+  package var directReplies: (callers: [Int], responders: [Int]) {
+    proxy.record { run in
+      let programs = application.commands.indices
+      return (
+        programs.filter { run.programs[$0].callsDirectly && !run.programs[$0].hasExited },
+        programs.filter { run.programs[$0].repliesDirectly }
+      )
+    }
+  }
+
   private var defaultLogin: Credentials { login(to: application.definitions.virtualHosts[0].name) }
 
   /// Sends SIGTERM and waits. Returns false if the program has already ended.

@@ -46,6 +46,15 @@ struct EffectiveQueue: Hashable, Sendable {
     return queues
   }
 
+  /// As a node without the federation plugin would have it.
+  var withoutFederation: EffectiveQueue {
+    var queue = self
+    for entry in policy.entries where entry.key.hasPrefix("federation-") {
+      queue.policy[entry.key] = nil
+    }
+    return queue
+  }
+
   /// For reports: `policy: max-length=5; arguments: x-queue-type=quorum`.
   var summary: String { "policy: \(policy.summary); arguments: \(arguments.summary)" }
 

@@ -46,7 +46,7 @@ extension RabbitMQSystem {
       for (queue, effective) in zip(queues, found) {
         let policy = proposal.effectivePolicy(of: queue).map { "policy: \($0.summary); " }
         let expected = (policy ?? "") + "arguments: \(queue.arguments.summary)"
-        if !effective.summary.hasSuffix(expected) {
+        if !effective.withoutFederation.summary.hasSuffix(expected) {
           problems.append("\(queue.name) has \(effective.summary) (expected \(expected))")
         }
       }

@@ -104,6 +104,16 @@ import Testing
     #expect(plan.notes.contains { $0.contains("max-connections") })
   }
 
+  @Test func aClassicQueueStaysClassicUnderAnotherDefault() async throws {
+    let plan = try await plan(
+      """
+      {"rabbit_version": "3.13.7",
+       "vhosts": [{"name": "v", "metadata": {"default_queue_type": "quorum"}}],
+       "queues": [{"vhost": "v", "name": "legacy", "type": "classic", "durable": true}]}
+      """)
+    #expect(plan.topology.queues.map { $0.entry["arguments"]?["x-queue-type"] } == ["classic"])
+  }
+
   @Test func programsFindTheArgumentsThatTheyDeclare() async throws {
     let plan = try await plan { $0.plan.applications = ["true"] }
     #expect(plan.topology.queues.map(\.settings) == plan.whole.queues.map(\.settings))

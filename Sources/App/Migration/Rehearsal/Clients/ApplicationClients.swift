@@ -1,3 +1,4 @@
+import Applications
 import Environment
 import Harness
 import Locks
@@ -38,6 +39,19 @@ final class ApplicationClients: RehearsalClients {
       } else if let wanted {
         try await host.start(program: program, on: clusters.nodes(of: wanted))
       }
+    }
+    noteSeparatedCallers()
+  }
+
+  /// A direct reply cannot reach another cluster, and the proxy does not follow replies.
+  private func noteSeparatedCallers() {
+    let (sides, (callers, responders)) = (sides.withLock { $0 }, host.directReplies)
+    let used = responders.compactMap { sides[$0] }
+    let separated = callers.filter { caller in
+      sides[caller].map { own in used.contains { $0 != own } } == true
+    }
+    host.note { record, _ in
+      record.separatedCallers = (record.separatedCallers + separated).uniqued()
     }
   }
 

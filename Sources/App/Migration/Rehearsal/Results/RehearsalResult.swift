@@ -70,7 +70,8 @@ package struct RehearsalResult: Sendable {
       return (["Without faults, the procedure \(clean)."] + troubles).joined(separator: " ")
     }
     let further = runs.dropFirst().map(\.title)
-    return "The procedure \(clean)"
+    let hasCaveats = runs.contains(where: \.account.hasCaveats)
+    return (hasCaveats ? "Apart from what you accepted, the procedure " : "The procedure ") + clean
       + (further.isEmpty ? "" : ", and none with \(Readable.list(further))")
       + (runs.count < planned ? ". The other runs were not made." : ".")
   }
@@ -132,11 +133,6 @@ extension RehearsalResult {
 }
 
 extension RehearsalResult.Run {
-  /// Whether it shows something that the user has allowed, by `--accept` or by edited files.
-  package var hasCaveats: Bool {
-    account.findings?.contains(where: \.isAccepted) == true || account.hasChanges
-  }
-
   /// Why it did not pass; nil if it did.
   package var trouble: String? {
     let lost = account.total.lost

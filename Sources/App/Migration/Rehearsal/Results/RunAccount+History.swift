@@ -16,7 +16,9 @@ extension RunAccount {
     let all = run.application?.findings ?? []
     verdict = judged.verdict
     findings = all
-    hasChanges = !record.changes.isEmpty
+    hasCaveats =
+      !record.changes.isEmpty || all.contains(where: \.isAccepted)
+      || record.resumed.contains { $0.error?.hasSuffix("--accept") == true }
     countTraffic(of: audit)
     count(losses.missing, despite: all.filter(\.isAccepted))
     faults = run.faultCourses.compactMap {

@@ -47,8 +47,8 @@ package struct RunAccount: Hashable, Sendable {
   package internal(set) var doubts: [String] = []
   /// Nil in format 1.
   var findings: [ApplicationFinding]?
-  /// Whether the user's edited files have changed settings of queues.
-  var hasChanges = false
+  /// Whether it shows something that the user has allowed, by `--accept` or by edited files.
+  package internal(set) var hasCaveats = false
   private let spans: [Range<Int>]
 
   /// `steps` have the times at which they began.

@@ -60,7 +60,10 @@ struct TestExport: Sendable {
     add("vhosts", topology.vhosts.map { Self.vhost($0, like: exported[$0]?.first) })
     let limits = vhostLimits(of: topology, keeping: queues)
     addPolicies(of: topology, beside: limits)
-    addQueues(queues)
+    let typed = topology.vhosts.filter {
+      Self.vhost($0, like: exported[$0]?.first)["metadata"] != nil
+    }
+    addQueues(queues, typedIn: Set(typed))
     addRoutes(of: topology, to: names)
     if !links.isEmpty {
       notes.append(
@@ -193,7 +196,8 @@ struct TestExport: Sendable {
         })
   }
 
-  private mutating func addQueues(_ queues: [Queue]) {
+  /// In `vhosts`, a queue without a type would get the default, even if it is classic today.
+  private mutating func addQueues(_ queues: [Queue], typedIn vhosts: Set<String>) {
     let labels = Set(queues.map(\.label))
     var shortened: [String] = []
     let entries = queues.map { queue -> JSONValue in
@@ -203,7 +207,7 @@ struct TestExport: Sendable {
         arguments = arguments.replacing("x-message-ttl", with: .integer(Self.longestRetry))
         shortened.append(queue.label)
       }
-      let type = queue.isClassic ? nil : queue.type.rawValue
+      let type = queue.isClassic && !vhosts.contains(queue.vhost) ? nil : queue.declaredType
       return [
         "vhost": .string(queue.vhost), "name": .string(queue.name),
         "durable": queue.entry["durable"] ?? true,
