@@ -58,7 +58,7 @@ final class GeneratedClients: RehearsalClients {
     // A message with a short TTL would expire before its consumer is there.
     try await obey(ClientOrders(publishers: nil))
     try await obey(ClientOrders())
-    try await Task.sleep(for: .seconds(3))
+    try await Task.sleep(for: .seconds(1))
   }
 
   func beginStep() { state.withLock { $0.stepStart = .now } }

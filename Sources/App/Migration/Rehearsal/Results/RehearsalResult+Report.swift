@@ -80,12 +80,14 @@ extension RehearsalResult.Run {
 
   /// Nil unless the user may have reason to accept all that went wrong.
   private var advice: String? {
-    let names = (account.findings ?? []).filter { $0.verdict == .invalid }.map { finding in
+    let failing = (account.findings ?? []).filter { $0.verdict == .invalid }
+    let names = failing.map { finding in
       finding.kind == .stepFailed && finding.example.hasSuffix("--accept")
         ? RehearsalInput.scriptFindings : finding.kind.rawValue
     }.uniqued()
     let acceptable = ["expired", "broker-crashed", RehearsalInput.scriptFindings]
     guard !names.isEmpty, names.allSatisfy(acceptable.contains),
+      account.problems.count == failing.count,
       account.losses.allSatisfy({ $0.cause == .expired })
     else { return nil }
     let remedy =
