@@ -116,6 +116,26 @@ def narrow_binding(script):
     return adding(script, f"check_rebind_1() {{ run old rabbitmqctl eval '{code}'; }}", UNVERIFIED)
 
 
+def purge_backlog(script):
+    """The consumer keeps this queue empty, and its publisher pauses together with it."""
+    return adding(script, "check_pause_1() { run old rabbitmqctl purge_queue orders; }", UNVERIFIED)
+
+
+def lock_out_consumers(script):
+    """Nothing is lost, and Stoat's drain still gets the messages."""
+    code = "application:set_env(rabbit, consumer_max_per_channel, 0)."
+    commands = f"run old rabbitmqctl eval '{code}'; run old rabbitmqctl close_all_connections test;"
+    return adding(script, f"check_rebind_1() {{ {commands} }}", UNVERIFIED)
+
+
+def lost_orders(runs):
+    return runs[0]["losses"] and all(row["route"] == "by name to orders" for row in runs[0]["losses"])
+
+
+def left_a_consumer_unserved(runs):
+    return any("did not serve the consumer of" in problem for problem in runs[0]["problems"])
+
+
 def lost_its_binding(runs):
     return runs[0]["problems"] == ["the queue capture has lost its binding from amq.topic with the key 'pay.#'"]
 
@@ -150,10 +170,16 @@ def stayed_classic(runs):
 
 
 CASES = {
-    "retry": (forget_retry_queue, ["--inject", "none", "--retry-queues", "retry"], lost_retries),
+    "retry": (forget_retry_queue, ["--inject", "none"], lost_retries),
     "no-ack": (without_acks, ["--inject", "kill@refill-1", "--backlog", "3000"], lost_only_with_the_kill),
     "shovel": (keep_shovel, ["--inject", "none"], stayed_classic),
-    "binding": (narrow_binding, ["--inject", "none", "--retry-queues", "retry"], lost_its_binding),
+    "binding": (narrow_binding, ["--inject", "none"], lost_its_binding),
+    "locked-out": (lock_out_consumers, ["--inject", "none"], left_a_consumer_unserved),
+    "purge": (
+        purge_backlog,
+        ["--inject", "none", "--app", f"exec {APP} publish orders", "--app", f"exec {APP} consume"],
+        lost_orders,
+    ),
     "branch": (
         drop_binding,
         ["--inject", "none", "--app", f"exec {APP} publish", "--app", f"exec {APP} consume"],
@@ -164,8 +190,9 @@ CASES = {
 
 def rehearse(name, directory):
     edit, options, is_caught = CASES[name]
-    (directory / "export.json").write_text(json.dumps(FORKING if name == "branch" else DEFINITIONS))
+    (directory / "export.json").write_text(json.dumps(FORKING if "--app" in options else DEFINITIONS))
     command = [STOAT, "rehearse", "--definitions", "export.json", "--nodes", "1", "--quiet"]
+    command += [] if "--app" in options else ["--retry-queues", "retry"]
     subprocess.run([*command, "--dry-run", "--output", "good"], cwd=directory, check=True)
     script = (directory / "good/migrate.sh").read_text()
     assert edit(script) != script

@@ -1,6 +1,8 @@
 """Publishes orders, rejects them all, and handles their dead letters in two queues.
 
-    rejecting_app.py publish|consume      appends what it does to the file "log"
+    rejecting_app.py publish|consume [QUEUE]
+
+It appends what it does to the file "log". With QUEUE, it publishes by name.
 """
 
 import itertools
@@ -40,6 +42,7 @@ with pika.BlockingConnection(pika.URLParameters(os.environ["AMQP_URL"])) as conn
     for number in itertools.takewhile(lambda _: not is_stopping, itertools.count()):
         if sys.argv[1] == "publish":
             body = f"{os.getpid()}-{number}".encode()
-            channel.basic_publish("shop", "", body, pika.BasicProperties(delivery_mode=2))
+            route = ("", sys.argv[2]) if sys.argv[2:] else ("shop", "")
+            channel.basic_publish(*route, body, pika.BasicProperties(delivery_mode=2))
             note("confirmed", body)
         connection.sleep(0.05)

@@ -1,4 +1,4 @@
-package import Applications
+import Applications
 import CanonicalJSON
 import Environment
 import Harness
@@ -42,13 +42,6 @@ extension HistoryCheck {
       return String(decoding: bytes.dropFirst().prefix(Int(length)), as: UTF8.self)
     }
     return (ApplicationLosses(trails, plan: plan, labels: labels), labels)
-  }
-
-  /// What became of the messages of an application; nil if Stoat's workload ran.
-  package func applicationLosses() throws -> ApplicationLosses? {
-    guard var plan, plan.application != nil else { return nil }
-    plan.criteria.rules = rules
-    return try attributeLosses(under: plan).losses
   }
 
   /// A heading and a tab-separated line for each message of an application that is gone or may be;

@@ -1,5 +1,5 @@
 import CanonicalJSON
-import Applications
+package import Applications
 import Planning
 import Program
 import Environment
@@ -63,6 +63,14 @@ package struct HistoryCheck {
     return try judged(by: plan, checkers: CheckerSuite.all)
   }
 
+  /// As `judged()`, with the outcome of each message; nil if Stoat's workload ran.
+  package func judgedApplication() throws -> (judged: Judged, losses: ApplicationLosses)? {
+    guard var plan, plan.application != nil else { return nil }
+    plan.criteria.rules = rules
+    let losses = try attributeLosses(under: plan).losses
+    return (try judged(by: plan, checkers: CheckerSuite.all, losses: losses), losses)
+  }
+
   /// What chosen checkers make of it; where there is no plan one confirmed message is enough.
   package func judged(for choices: [CheckerChoice]) throws -> Judged {
     let checkers = CheckerSuite.all.filter { checker in
@@ -86,7 +94,8 @@ package struct HistoryCheck {
   }
 
   private func judged(
-    by plan: TestPlan, checkers: [any Checker.Type], measuresLatency: Bool = true
+    by plan: TestPlan, checkers: [any Checker.Type], measuresLatency: Bool = true,
+    losses: ApplicationLosses? = nil
   ) throws -> Judged {
     var plan = plan
     plan.criteria.rules = rules
@@ -94,7 +103,8 @@ package struct HistoryCheck {
     if self.plan != nil, let spec = try? RunSpec(in: directory), spec.plan.seed == plan.seed {
       plan.criteria.enablesKhepri = spec.system.usesKhepri
     }
-    let attribution = plan.application == nil ? nil : try attributeLosses(under: plan).losses
+    let attribution =
+      try losses ?? plan.application.map { _ in try attributeLosses(under: plan).losses }
     var judge = try HistoryJudge(
       plan: plan, isPlanKnown: self.plan != nil, requirementsIfCalm: requirementsIfCalm,
       header: reader.header, imported: reader.imported, checkers: checkers, attribution: attribution

@@ -41,6 +41,7 @@ package struct MigrationAudit: Sendable {
     markReordered(history.trails)
     auditScript()
     requireTraffic(in: history)
+    requireBacklog(in: history.trails)
   }
 
   private mutating func add(_ trail: MessageTrail, of program: Int) {
@@ -73,11 +74,9 @@ package struct MigrationAudit: Sendable {
   }
 
   private mutating func auditScript() {
-    if let last = record.executions.last(where: { !$0.isWayBack }), let error = last.error {
-      note(.stepFailed, "the step \(last.lastStep) failed: \(error)")
-    }
-    if let error = record.executions.last(where: \.isWayBack)?.error {
-      note(.stepFailed, "the way back failed: \(error)")
+    for failure in record.failures {
+      let subject = failure.isWayBack ? "the way back" : "the step \(failure.lastStep)"
+      note(.stepFailed, "\(subject) failed: \(failure.error ?? "")")
     }
     let wrong = record.queues.filter { $0.expected != $0.found }.map { queue in
       guard let expected = queue.expected else { return "the holding queue \(queue.name) was left" }
@@ -96,6 +95,9 @@ package struct MigrationAudit: Sendable {
         "program \(program + 1) uses direct reply-to, and got no replies while its responders used "
           + "the other cluster; move them together")
     }
+    if let client = record.unservedClients.first {
+      note(.neverReconnected, "the cluster did not serve \(client) after the last step")
+    }
     if let reason = record.interruption { note(.notRehearsed, reason) }
   }
 
@@ -107,6 +109,21 @@ package struct MigrationAudit: Sendable {
     let served = Set(messages.filter(\.isConfirmed).map(\.queue))
     guard let refused = messages.first(where: { !served.contains($0.queue) }) else { return }
     note(.notRehearsed, "no message for \(history.name(of: refused.queue)) was confirmed")
+  }
+
+  /// A script that drops the backlog would pass if programs never had one.
+  private mutating func requireBacklog(in trails: [MessageTrail]) {
+    let hasBacklog = record.pauses.contains { pause in
+      zip(trails, messages).contains { trail, message in
+        message.answeredAt.map { $0 <= pause } == true && trail.answer != .nacked
+          && (!trail.wasSeen || trail.first.deliveredAt > pause)
+      }
+    }
+    if hasBacklog || record.pauses.isEmpty { return }
+    note(
+      .notRehearsed,
+      "no message was waiting while the consumers paused, so the script moved none; pass a "
+        + "publisher as a program of its own")
   }
 }
 

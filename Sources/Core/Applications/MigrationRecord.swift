@@ -31,6 +31,9 @@ package struct MigrationRecord: Hashable, Sendable, JSONRecord {
       self.error = error
     }
 
+    /// Whether the script stopped at findings that its option `--accept` overrides.
+    package var offersAcceptance: Bool { error?.hasSuffix("--accept") == true }
+
     package static let codec = JSONCodec<Self>.object { field in
       try Self(
         isWayBack: field("way_back", \.isWayBack, .bool),
@@ -79,6 +82,10 @@ package struct MigrationRecord: Hashable, Sendable, JSONRecord {
   package var alteringQueues: [String] = []
   /// The programs that used direct reply-to while its responders were on the other cluster.
   package var separatedCallers: [Int] = []
+  /// The times at which consuming programs had stopped for the script.
+  package var pauses: [Instant] = []
+  /// The generated clients that the cluster did not serve after the last step.
+  package var unservedClients: [String] = []
   /// The size of all publishes with their properties, which bounds what any queue has held.
   package var publishedBytes = 0
   /// Why Stoat could not finish the run.
@@ -94,6 +101,12 @@ package struct MigrationRecord: Hashable, Sendable, JSONRecord {
     interruption = reason
     guard isRejection, let step = steps.last else { return }
     executions.append(Execution(isWayBack: false, lastStep: step.name, error: reason))
+  }
+
+  /// The last execution in each direction, if it stopped.
+  package var failures: [Execution] {
+    [false, true].compactMap { isWayBack in executions.last { $0.isWayBack == isWayBack } }
+      .filter { $0.error != nil }
   }
 
   /// The executions that stopped, and that another one in the same direction continued.
@@ -115,6 +128,9 @@ package struct MigrationRecord: Hashable, Sendable, JSONRecord {
     record.alteringQueues = try field("altering_queues", \.alteringQueues, .list(.string))
     record.separatedCallers = try field(
       "separated_callers", \.separatedCallers, .list(.count), omitting: [])
+    record.pauses = try field("pauses_ns", \.pauses, .list(ApplicationRecord.instant), omitting: [])
+    record.unservedClients = try field(
+      "unserved_clients", \.unservedClients, .list(.string), omitting: [])
     record.publishedBytes = try field("published_bytes", \.publishedBytes, .count, omitting: 0)
     record.interruption = try field(
       "interruption", \.interruption, .optional(.string), omitting: nil)

@@ -177,6 +177,42 @@ import Testing
     #expect(found["step-failed"] ?? 0 == failures && found["wrong-queue"] == 1)
   }
 
+  @Test func acceptingTheScriptsFindingsHidesNoLoss() throws {
+    let talk = try conversation()
+    talk.migrate(accepting: ["script-findings"])
+    talk.run.migration?.executions = ["run it with --accept", nil].map {
+      MigrationRecord.Execution(isWayBack: false, lastStep: "move", error: $0)
+    }
+    _ = try confirmed("lost", in: talk)
+    try talk.deliver(confirmed("kept", in: talk))
+    #expect(try talk.findings() == ["broker": 1] && talk.result?.verdict == .invalid)
+  }
+
+  @Test(arguments: [false, true]) func aPauseNeedsABacklog(hasBacklog: Bool) throws {
+    let talk = try conversation()
+    talk.migrate()
+    try talk.deliver(confirmed("early", in: talk))
+    let waiting = hasBacklog ? try confirmed("waiting", in: talk) : nil
+    talk.wait(1)
+    let pause = talk.run.now
+    talk.run.migration?.pauses = [pause]
+    talk.wait(1)
+    try talk.deliver(waiting ?? confirmed("late", in: talk))
+    #expect(try talk.findings() == (hasBacklog ? [:] : ["not-rehearsed": 1]))
+  }
+
+  @Test func directRepliesAreNoticed() throws {
+    let talk = try conversation()
+    talk.migrate()
+    try talk.deliver(confirmed("call", in: talk))
+    #expect(!talk.run.programs[0].callsDirectly && !talk.run.programs[0].repliesDirectly)
+    try talk.subscribe(to: "amq.rabbitmq.reply-to")
+    _ = try confirmed("reply", in: talk, key: "amq.rabbitmq.reply-to.g1h2")
+    #expect(talk.run.programs[0].callsDirectly && talk.run.programs[0].repliesDirectly)
+    talk.run.migration?.separatedCallers = [0]
+    #expect(try talk.findings()["replies-lost"] == 1)
+  }
+
   @Test func stepsWithoutTrafficTestNothing() throws {
     let talk = try conversation()
     try talk.deliver(confirmed("early", in: talk))

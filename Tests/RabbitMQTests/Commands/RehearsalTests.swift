@@ -58,6 +58,23 @@ private struct RehearsalDirectory {
     }
   }
 
+  @Test func aSpentBudgetEndsTheRehearsalAfterOneRun() async throws {
+    let directory = try RehearsalDirectory()
+    try directory.scratch.write(
+      "export.json",
+      """
+      {"rabbit_version": "\(RehearsalDirectory.source)", "queues": [{"name": "q", "vhost": "/"}]}
+      """
+    )
+    let result = try await directory.stoat(
+      "rehearse", "--definitions", "export.json", "--nodes", "1", "--backlog", "10", "--budget",
+      "1s")
+    let (_, json) = try directory.record(in: "runs")
+    #expect(result.ending == .exited(2), "\(result.output)\(result.errors)")
+    let runs = try JSONReader(json, path: "").member("runs").array()
+    #expect(runs.map { $0.value["account"]?["verdict"] } == ["valid"])
+  }
+
   @Test func aSettingThatTheTargetRejectsFailsBeforeAnyRun() async throws {
     let directory = try RehearsalDirectory()
     try directory.scratch.write(
@@ -125,8 +142,13 @@ private struct RehearsalDirectory {
 }
 
 @Suite struct BadProcedureTests {
-  @Test(.enabled(if: RehearsalDirectory.hasCondaForge))
-  func theReleasedScriptFailsAtAFullQueue() async throws {
+  /// The stored script needs 3.13.7 and 4.2.5.
+  @Test func aScriptThatLosesMessagesAtAFullQueueOrDropsABindingIsCaught() async throws {
+    guard RehearsalDirectory.hasCondaForge else {
+      return try await expectProgram(
+        "Tests/Programs/bad_procedures.py", [RehearsalDirectory.source, "binding"],
+        prints: "ok: caught binding")
+    }
     try await expectProgram(
       "Tests/Programs/rehearsal_hazards.py", ["released", "full-queue"],
       prints: "ok: caught full-queue")

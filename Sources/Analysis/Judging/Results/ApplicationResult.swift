@@ -42,9 +42,7 @@ extension ApplicationResult {
   init(_ losses: ApplicationLosses, timeline: RunTimeline) {
     var crashes: [ApplicationFinding] = []
     if let record = losses.migration?.record {
-      let texts = timeline.unexplainedCrashEvents.compactMap(BrokerCrash.init)
-        .filter { $0.signature != nil || $0.site(in: .mirrored) != nil }.map(\.outlined.text)
-      crashes = texts.uniqued().map { text in
+      crashes = timeline.unexplainedCrashes(ofQueuesAndChannels: true).map { text in
         var crash = ApplicationFinding(
           ofMigration: .brokerCrashed, "a node logged a crash: " + text)
         crash.isAccepted = record.accepted.contains(crash.kind.rawValue)
@@ -53,6 +51,15 @@ extension ApplicationResult {
     }
     self.init(
       programs: losses.programs, findings: losses.findings + crashes, summary: losses.summary)
+  }
+}
+
+extension RunTimeline {
+  /// An outline of each distinct crash, either of queues and channels or of all other processes.
+  package func unexplainedCrashes(ofQueuesAndChannels: Bool) -> [String] {
+    unexplainedCrashEvents.compactMap(BrokerCrash.init)
+      .filter { ($0.signature != nil || $0.site(in: .mirrored) != nil) == ofQueuesAndChannels }
+      .map(\.outlined.text).uniqued()
   }
 }
 

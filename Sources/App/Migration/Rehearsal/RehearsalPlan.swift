@@ -196,8 +196,9 @@ package struct RehearsalPlan: Sendable {
         "Clients published \(input.rate) messages per second on \(load.streams.count) routes, and "
           + "kept up to \(input.backlog) in each queue, within its limits; a larger backlog makes "
           + "the pauses longer. Their messages were persistent, and had at most 20 kB."
-      } ?? "The clients were your programs. A queue that they kept empty, or did not use, had no "
-      + "backlog to move; a rehearsal without --app tests that."
+      }
+      ?? "The clients were your programs. A queue that they did not publish to during a pause had "
+      + "no backlog to move; a rehearsal without --app tests that."
     return notes + [
       clients, "All nodes ran on one machine, with a net tick time of \(cluster.netTick.written).",
     ]

@@ -82,6 +82,7 @@ struct Topology {
   /// The durable queues that count as temporary.
   var isIgnored: @Sendable (String) -> Bool = { _ in false }
   var shovels: [QueueName: [MigrationSetup.Shovel]] = [:]
+  var publishCount: Int { queues.reduce(0) { $0 + $1.published } }
   private let release: BrokerRelease?
   private let hosts: [ApplicationDefinitions.VirtualHost]
   private var policies: [String: PolicyTable] = [:]

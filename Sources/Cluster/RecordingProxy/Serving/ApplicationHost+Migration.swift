@@ -31,6 +31,9 @@ extension ApplicationHost {
     }
   }
 
+  /// How many messages have been published to all queues.
+  package var publishCount: Int { proxy.record { $0.topology.publishCount } }
+
   private var defaultLogin: Credentials { login(to: application.definitions.virtualHosts[0].name) }
 
   /// Sends SIGTERM and waits. Returns false if the program has already ended.

@@ -246,7 +246,7 @@ package final class ApplicationHost: ApplicationPool {
     poll()
     return proxy.record { run in
       Snapshot(
-        phase: run.phase, published: run.topology.queues.reduce(0) { $0 + $1.published },
+        phase: run.phase, published: run.topology.publishCount,
         confirmed: run.topology.queues.reduce(0) { $0 + $1.confirmed },
         delivered: run.programs.reduce(0) { $0 + $1.summary.received }, now: run.now)
     }

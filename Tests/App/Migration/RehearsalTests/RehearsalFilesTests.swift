@@ -1,3 +1,4 @@
+import CanonicalJSON
 import Evidence
 import Harness
 import Program
@@ -57,6 +58,18 @@ import Testing
   @Test func anEditedVerdictIsFound() throws {
     let edited = try files(editing: "rehearsal.json") { $0.replacing("invalid", with: "valid") }
     #expect(statuses(of: edited).first == .failed)
+  }
+
+  @Test(arguments: ["fault", "note"]) func theFirstFormatComparesTheText(ofKind kind: String) throws
+  {
+    for (stored, status) in [("Killed n1.", RunVerification.Status.passed), ("Cut n1.", .failed)] {
+      let files = try files(editing: "run-1/history.jsonl") {
+        $0 + #"{"ms":0,"event":"\#(kind)","text":"Killed n1."}"#
+      }
+      try scratch.write(
+        "rehearsal.json", files.read().json.text().replacing("Killed n1.", with: stored))
+      #expect(statuses(of: files).first == status)
+    }
   }
 
   @Test func aHistoryWithoutItsConfirmsIsFound() throws {

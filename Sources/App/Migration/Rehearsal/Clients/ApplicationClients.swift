@@ -8,6 +8,8 @@ import RecordingProxy
 final class ApplicationClients: RehearsalClients {
   /// How long the programs run before the first step.
   private static let warmUp = Duration.seconds(8)
+  /// How long a pause waits for a slow publisher.
+  private static let maxBacklogTime = Duration.seconds(10)
 
   private let host: ApplicationHost
   private let clusters: RehearsalClusters
@@ -25,22 +27,46 @@ final class ApplicationClients: RehearsalClients {
 
   func start() async throws { try await Task.sleep(for: Self.warmUp) }
 
+  /// Consumers stop first, so that the publishers leave a backlog for the script to move.
   func obey(_ orders: ClientOrders) async throws {
-    for (program, usage) in host.usage.enumerated()
-    where !ended.withLock({ $0.contains(program) }) {
+    let usage = host.usage
+    let wanted = usage.map { consumed, named -> ClientOrders.Side? in
       let isPaused =
-        usage.consumed.contains(where: orders.pausedConsumers.contains)
-        || usage.named.contains(where: orders.pausedPublishers.contains)
-      let wanted = isPaused ? nil : usage.consumed.isEmpty ? orders.publishers : orders.consumers
-      let current = sides.withLock { exchange(&$0[program], with: wanted) }
-      if current == wanted { continue }
-      if current != nil, await !host.stop(program: program) {
-        ended.withLock { _ = $0.insert(program) }
-      } else if let wanted {
-        try await host.start(program: program, on: clusters.nodes(of: wanted))
-      }
+        consumed.contains(where: orders.pausedConsumers.contains)
+        || named.contains(where: orders.pausedPublishers.contains)
+      return isPaused ? nil : consumed.isEmpty ? orders.publishers : orders.consumers
     }
+    let pausing = usage.indices.filter { program in
+      usage[program].consumed.contains { orders.side(ofConsumer: $0) == nil }
+        && sides.withLock { $0[program] } != nil
+    }
+    for program in pausing { try await move(program, to: wanted[program]) }
+    if !pausing.isEmpty { try await awaitBacklog() }
+    for program in usage.indices { try await move(program, to: wanted[program]) }
     noteSeparatedCallers()
+  }
+
+  /// Stops a program, and starts it again unless `side` is nil or it had ended by itself.
+  private func move(_ program: Int, to side: ClientOrders.Side?) async throws {
+    let current = sides.withLock { exchange(&$0[program], with: side) }
+    if current == side || ended.withLock({ $0.contains(program) }) { return }
+    if current != nil, await !host.stop(program: program) {
+      ended.withLock { _ = $0.insert(program) }
+    } else if let side {
+      try await host.start(program: program, on: clusters.nodes(of: side))
+    }
+  }
+
+  private func awaitBacklog() async throws {
+    let before = host.publishCount
+    let deadline = ContinuousClock.now + Self.maxBacklogTime
+    var hasPublished = false
+    // The second after a publish also brings its confirm.
+    while !hasPublished, ContinuousClock.now < deadline {
+      hasPublished = host.publishCount > before
+      try await Task.sleep(for: hasPublished ? .seconds(1) : .milliseconds(100))
+    }
+    host.note { record, now in record.pauses.append(now) }
   }
 
   /// A direct reply cannot reach another cluster, and the proxy does not follow replies.

@@ -1,4 +1,5 @@
 import AMQP
+import Applications
 import Environment
 import Glibc
 import Hosts
@@ -25,12 +26,14 @@ final class GeneratedClients: RehearsalClients {
     /// Nil before the first step.
     var stepStart: ContinuousClock.Instant?
     var idleTime = Duration.zero
+    var unserved: [String] = []
     var isClosed = false
   }
 
   private static let patience = Duration.seconds(120)
   /// How long a step waits for a full queue, before its consumer makes room as an operator would.
   private static let fullTime = Duration.seconds(8)
+  private static let recoveryTime = Duration.seconds(30)
   /// Stoat's drain takes what the consumers have not got by then.
   private static let drainTime = Duration.seconds(20)
 
@@ -40,13 +43,13 @@ final class GeneratedClients: RehearsalClients {
   private let ports: [ClientOrders.Side: Ports]
   private let login: Credentials
   private let nodes: Int
-  private let noteAltered: @Sendable (QueueName) -> Void
+  private let host: ApplicationHost
 
   init(
     _ plan: LoadPlan, habits: LoadState.Habits, ports: [ClientOrders.Side: Ports], nodes: Int,
-    login: Credentials, noteAltered: @escaping @Sendable (QueueName) -> Void
+    login: Credentials, host: ApplicationHost
   ) {
-    self.noteAltered = noteAltered
+    self.host = host
     self.plan = plan
     self.habits = habits
     self.ports = ports
@@ -74,7 +77,16 @@ final class GeneratedClients: RehearsalClients {
     }
   }
 
-  func awaitRecovery() {}
+  /// Stoat's drain would otherwise hide a consumer that cannot subscribe.
+  func awaitRecovery() async throws {
+    let deadline = ContinuousClock.now + Self.recoveryTime
+    var unserved = state.withLock { $0.unserved }
+    while !unserved.isEmpty, ContinuousClock.now < deadline {
+      try await Task.sleep(for: .milliseconds(100))
+      unserved = state.withLock { $0.unserved }.filter(unserved.contains)
+    }
+    host.note { record, _ in record.unservedClients = unserved }
+  }
 
   func finish(after orders: ClientOrders) async throws {
     try await obey(ClientOrders(consumers: orders.finalSide, publishers: nil, isDraining: true))
@@ -91,7 +103,11 @@ final class GeneratedClients: RehearsalClients {
 
   private func run() {
     while state.withLock({ $0.orders == nil && !$0.isClosed }) { usleep(10_000) }
-    let load = LoadState(plan, habits: habits, noteAltered: noteAltered)
+    let load = LoadState(plan, habits: habits) { [host] queue in
+      host.note { record, _ in
+        record.alteringQueues = (record.alteringQueues + [queue.label]).uniqued()
+      }
+    }
     var loop = LoadLoop(load, ports: ports, nodes: nodes, login: login)
     while let orders = state.withLock({ $0.isClosed ? nil : $0.orders }) {
       let start = state.withLock { $0.stepStart }
@@ -99,6 +115,7 @@ final class GeneratedClients: RehearsalClients {
       let (isObeyed, idleTime) = (loop.turn(orders), loop.idleTime)
       state.withLock { state in
         state.idleTime = idleTime
+        state.unserved = loop.unserved
         if isObeyed { state.obeyed = orders }
       }
     }
@@ -131,6 +148,14 @@ private struct LoadLoop {
 
   /// How long no consumer has settled a message.
   var idleTime: Duration { clock.now() - (consumers.map(\.client.lastSettlement).max() ?? .zero) }
+
+  /// The running clients that have no connection or no subscription.
+  var unserved: [String] {
+    publishers.filter { $0.side != nil && $0.client.session?.isOpen != true }
+      .map { "a publisher in \($0.client.vhost)" }
+      + consumers.filter { $0.side != nil && !$0.client.isSubscribed }
+      .map { "the consumer of \($0.client.queue.name.label)" }
+  }
 
   /// Serves all sessions once. Returns whether the orders have been carried out.
   mutating func turn(_ orders: ClientOrders) -> Bool {

@@ -65,10 +65,10 @@ package struct RehearsalFiles: Sendable {
     }
     var check = try HistoryCheck(ofDirectory: path(run))
     check.rules = rules
-    guard let losses = try check.applicationLosses(), let audit = losses.migration else {
+    guard let (judged, losses) = try check.judgedApplication(), let audit = losses.migration else {
       throw CommandFailure(ExitStatus.corrupt, "\(path(run)): not the run of a rehearsal")
     }
-    return try RunAccount(check.judged(), losses, audit)
+    return RunAccount(judged, losses, audit)
   }
 
   /// Only a rehearsal that has ended gets a manifest.
@@ -109,7 +109,9 @@ package struct RehearsalFiles: Sendable {
       // An interrupted run may have left a history.
       let next = try? account(of: "run-\(result.runs.count + 1)", by: result.rules)
       let unlisted = next != nil && next?.findings?.contains { $0.kind == .notRehearsed } != true
-      if stored.withoutProse == result.json.withoutProse, !unlisted {
+      // A history of format 1 has the text of its faults and notes.
+      let prose = ["problems", "doubts"] + (result.isOfFirstFormat ? [] : ["faults", "notes"])
+      if stored.counting(prose) == result.json.counting(prose), !unlisted {
         points.add(
           .results, .passed, "\(Self.recordName): the counts and verdicts follow from the histories"
         )
@@ -125,16 +127,16 @@ package struct RehearsalFiles: Sendable {
 }
 
 extension JSONValue {
-  /// With the number of sentences in place of their words, which releases change.
-  fileprivate var withoutProse: JSONValue {
+  /// With the number of sentences under these keys in place of their words, which releases change.
+  fileprivate func counting(_ keys: [String]) -> JSONValue {
     switch self {
-    case .array(let elements): .array(elements.map(\.withoutProse))
+    case .array(let elements): .array(elements.map { $0.counting(keys) })
     case .object(let members):
       .object(
         members.filter { $0.name != "detail" }.map { member in
-          guard ["problems", "doubts", "faults", "notes"].contains(member.name),
+          guard keys.contains(member.name),
             case .array(let texts) = member.value
-          else { return JSONMember(member.name, member.value.withoutProse) }
+          else { return JSONMember(member.name, member.value.counting(keys)) }
           return JSONMember(member.name, .count(texts.count))
         })
     default: self

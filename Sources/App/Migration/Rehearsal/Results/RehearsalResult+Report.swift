@@ -82,7 +82,7 @@ extension RehearsalResult.Run {
   private var advice: String? {
     let failing = (account.findings ?? []).filter { $0.verdict == .invalid }
     let names = failing.map { finding in
-      finding.kind == .stepFailed && finding.example.hasSuffix("--accept")
+      finding.kind == .stepFailed && account.isResumable
         ? RehearsalInput.scriptFindings : finding.kind.rawValue
     }.uniqued()
     let acceptable = ["expired", "broker-crashed", RehearsalInput.scriptFindings]

@@ -18,7 +18,8 @@ extension RunAccount {
     findings = all
     hasCaveats =
       !record.changes.isEmpty || all.contains(where: \.isAccepted)
-      || record.resumed.contains { $0.error?.hasSuffix("--accept") == true }
+      || record.resumed.contains(where: \.offersAcceptance)
+    isResumable = record.failures.allSatisfy(\.offersAcceptance)
     countTraffic(of: audit)
     count(losses.missing, despite: all.filter(\.isAccepted))
     faults = run.faultCourses.compactMap {
@@ -35,9 +36,9 @@ extension RunAccount {
         "The script stopped in the step \($0.lastStep), and was resumed: \($0.error ?? "")"
       } + all.filter(\.isAccepted).map { "Accepted: \(text(of: $0))." }
     notes += record.changes.prefix(20).map { "With your files, \($0)." }
-    let crashes = run.timeline.unexplainedCrashEvents.compactMap { BrokerCrash($0)?.outlined.text }
-    notes += crashes.uniqued().filter { text in !all.contains { $0.example.hasSuffix(text) } }
-      .prefix(5).map { "A node logged a crash outside its queues and channels: \($0)." }
+    notes += run.timeline.unexplainedCrashes(ofQueuesAndChannels: false).prefix(5).map {
+      "A node logged a crash outside its queues and channels: \($0)."
+    }
     problems = all.filter { $0.verdict == .invalid }.map(text) + undrainedQueues(in: run)
     let unknown = all.filter { $0.verdict == .unknown }
     doubts = unknown.map(text) + run.doubts.filter { !unknown.map(\.doubt).contains($0) }

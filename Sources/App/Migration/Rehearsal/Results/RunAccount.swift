@@ -49,6 +49,8 @@ package struct RunAccount: Hashable, Sendable {
   var findings: [ApplicationFinding]?
   /// Whether it shows something that the user has allowed, by `--accept` or by edited files.
   package internal(set) var hasCaveats = false
+  /// Whether the script's option `--accept` would have overridden each of its failures.
+  var isResumable = false
   private let spans: [Range<Int>]
 
   /// `steps` have the times at which they began.

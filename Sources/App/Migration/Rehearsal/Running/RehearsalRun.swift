@@ -135,7 +135,7 @@ struct RehearsalRun {
       host.note { record, _ in record.executions.append(execution) }
       fault?.note(step: nil)
       try await fault?.awaitRecovery()
-      guard accepts, error?.hasSuffix("--accept") == true else { return error == nil }
+      guard accepts, execution.offersAcceptance else { return error == nil }
     }
     return false
   }
@@ -227,13 +227,7 @@ extension RehearsalPlan {
       redeclares: tested.conversionRelease.has(.relaxedRedeclaration), rebinds: injection != nil,
       rejects: injection == nil || injection?.kind == .back, user: clusters.credentials.user)
     return GeneratedClients(
-      load, habits: habits, ports: ports, nodes: tested.nodes, login: clusters.credentials
-    ) { queue in
-      host.note { record, _ in
-        if !record.alteringQueues.contains(queue.label) {
-          record.alteringQueues.append(queue.label)
-        }
-      }
-    }
+      load, habits: habits, ports: ports, nodes: tested.nodes, login: clusters.credentials,
+      host: host)
   }
 }
