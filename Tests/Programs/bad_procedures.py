@@ -60,6 +60,19 @@ FORKING = {
         for source, queue in [("shop", "orders"), ("failed", "audit"), ("failed", "alerts")]
     ],
 }
+# Only a classic queue gets this TTL, so even the unedited script strands the retries.
+DELAY = {"pattern": "^retry$", "apply-to": "classic_queues", "priority": 0}
+DELAYED_BY_OPERATOR = DEFINITIONS | {
+    "parameters": [
+        {"vhost": "/", "component": "operator_policy", "name": "delay"}
+        | {"value": DELAY | {"definition": {"message-ttl": 60000}}}
+    ],
+    "queues": [
+        queue | {"arguments": {key: value for key, value in queue["arguments"].items() if "ttl" not in key}}
+        for queue in DEFINITIONS["queues"]
+    ],
+}
+EXPORTS = {"purge": FORKING, "branch": FORKING, "classic-ttl": DELAYED_BY_OPERATOR}
 APP = shlex.join([sys.executable, str(Path(__file__).resolve().with_name("rejecting_app.py"))])
 # It deletes the queues whatever they hold, and verifies nothing, so Stoat's own checks must notice.
 CARELESS = """
@@ -128,6 +141,19 @@ def lock_out_consumers(script):
     return adding(script, f"check_rebind_1() {{ {commands} }}", UNVERIFIED)
 
 
+def skip_retry_queue(script):
+    """Its TTL is short enough here to empty it before the last step."""
+    return adding(script, "queues_1=(/ capture export)")
+
+
+def uncarried_retries(runs):
+    return "no step has carried retry" in runs[0]["problems"][0]
+
+
+def lost_its_ttl(runs):
+    return runs[0]["problems"][0].startswith("the message-ttl of the queue retry is not set, and was '60000'")
+
+
 def lost_orders(runs):
     return runs[0]["losses"] and all(row["route"] == "by name to orders" for row in runs[0]["losses"])
 
@@ -175,6 +201,8 @@ CASES = {
     "shovel": (keep_shovel, ["--inject", "none"], stayed_classic),
     "binding": (narrow_binding, ["--inject", "none"], lost_its_binding),
     "locked-out": (lock_out_consumers, ["--inject", "none"], left_a_consumer_unserved),
+    "uncarried": (skip_retry_queue, ["--inject", "none"], uncarried_retries),
+    "classic-ttl": (adding, ["--inject", "none"], lost_its_ttl),
     "purge": (
         purge_backlog,
         ["--inject", "none", "--app", f"exec {APP} publish orders", "--app", f"exec {APP} consume"],
@@ -190,12 +218,13 @@ CASES = {
 
 def rehearse(name, directory):
     edit, options, is_caught = CASES[name]
-    (directory / "export.json").write_text(json.dumps(FORKING if "--app" in options else DEFINITIONS))
+    (directory / "export.json").write_text(json.dumps(EXPORTS.get(name, DEFINITIONS)))
     command = [STOAT, "rehearse", "--definitions", "export.json", "--nodes", "1", "--quiet"]
     command += [] if "--app" in options else ["--retry-queues", "retry"]
+    command += ["--route", "blue-green"] if name == "uncarried" else []
     subprocess.run([*command, "--dry-run", "--output", "good"], cwd=directory, check=True)
     script = (directory / "good/migrate.sh").read_text()
-    assert edit(script) != script
+    assert edit(script) != script or edit is adding
     (directory / "bad.sh").write_text(edit(script))
     result = subprocess.run([*command, "--script", "bad.sh", *options], cwd=directory, check=False)
     record = json.loads(next(directory.glob("runs/*/rehearsal.json")).read_text())

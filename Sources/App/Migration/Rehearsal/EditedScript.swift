@@ -48,6 +48,24 @@ struct EditedScript: Sendable {
 
   var hasEditedFiles: Bool { !files.isEmpty }
 
+  /// The labels of the queues that no sample may leave out. A script in place names each batch and
+  /// its files, and an edited file may concern any queue.
+  func requiredQueues(of topology: MigrationTopology, on route: Procedure.Route) throws -> Set<
+    String
+  > {
+    let queues = topology.queues.filter { queue in
+      route == .inPlace ? queue.moves : hasEditedFiles && !queue.isTemporary
+    }
+    guard queues.count <= TestExport.maxSample else {
+      let remedy =
+        route == .inPlace ? "select fewer with --queue or --group" : "rehearse a smaller export"
+      throw CommandFailure.usage(
+        "--script needs all \(queues.count) queues that it moves in the test cluster, which takes "
+          + "at most \(TestExport.maxSample); \(remedy)")
+    }
+    return Set(queues.map(\.label))
+  }
+
   var note: String {
     let list = files.isEmpty ? "" : ", with your " + files.map(\.name).abridged
     return "It ran your own script\(list), which the steps below may not describe."

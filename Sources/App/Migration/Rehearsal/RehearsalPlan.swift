@@ -58,15 +58,20 @@ package struct RehearsalPlan: Sendable {
     let hasOwnClients = input.plan.applications.isEmpty
     if hasOwnClients { notices.warn([whole.retryQueueAdvice].compactMap(\.self)) }
     (self.input, self.whole) = (input, whole)
-    export = TestExport(whole, sample: hasOwnClients ? input.sample : nil, release: versions.source)
+    var plan = try Self.testPlan(input, on: versions.sourceSystem, notices: notices)
+    let nodes = plan.cluster.nodes
+    let generated = try Procedure(whole, route: route, nodes: nodes, stops: versions.stops)
+    procedure = generated
+    script = try input.script.map { try EditedScript(at: $0, replacing: generated) }
+    let required = hasOwnClients ? try script?.requiredQueues(of: whole, on: route) : nil
+    export = TestExport(
+      whole, sample: hasOwnClients ? input.sample : nil, required: required ?? [],
+      release: versions.source)
     topology = try Self.topology(
       of: files.replacingDefinitions(with: export.text), selection, versions, notices: nil)
-    var plan = try Self.testPlan(input, on: versions.sourceSystem, notices: notices)
     let federation = topology.links.contains { $0.kind != .shovel } ? ["rabbitmq_federation"] : []
     let plugins = plan.cluster.configuration.plugins + ["rabbitmq_shovel"] + federation
     plan.cluster.configuration.plugins = plugins.uniqued()
-    let nodes = plan.cluster.nodes
-    procedure = try Procedure(whole, route: route, nodes: nodes, stops: versions.stops)
     tested = try Procedure(topology, route: route, nodes: nodes, stops: versions.stops)
     setup = try MigrationSetup(
       export, topology, programs: plan.application, selection: selection,
@@ -79,8 +84,6 @@ package struct RehearsalPlan: Sendable {
       : nil
     settingsCheck = try await SettingsCheck(
       files.nodeFiles?.written ?? [], from: versions.installation, to: versions.upgrades)
-    let generated = procedure
-    script = try input.script.map { try EditedScript(at: $0, replacing: generated) }
     injections = try Injection.list(input.inject, in: tested)
     var (first, second) = (
       RunSpec(plan: plan, system: versions.sourceSystem.spec),
@@ -99,7 +102,7 @@ package struct RehearsalPlan: Sendable {
       throw CommandFailure.usage(
         "a rehearsal needs --definitions FILE, as rabbitmqctl export_definitions writes it")
     }
-    try checkRange("--sample", input.sample, 1...500)
+    try checkRange("--sample", input.sample, 1...TestExport.maxSample)
     try checkRange("--rate", input.rate, 1...2_000)
     try checkRange("--backlog", input.backlog, 0...5_000)
     if input.budget == .zero { throw CommandFailure.usage("--budget must be longer than 0s") }

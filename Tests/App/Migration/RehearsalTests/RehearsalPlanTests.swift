@@ -152,6 +152,31 @@ import Testing
     #expect(retry?["arguments"]?["x-message-ttl"] == 5000)
   }
 
+  /// An edit to a queue that the sample lacks would not be rehearsed, and a script in place would
+  /// miss the files of its last batches.
+  @Test(arguments: [
+    ("in-place", false, 111), ("blue-green", true, 111), ("blue-green", false, 100),
+  ])
+  func aScriptGetsTheQueuesThatItNeeds(route: String, isEdited: Bool, count: Int) async throws {
+    func export(of count: Int) -> String {
+      let queues = (1...count).map { #"{"name": "q\#($0)", "vhost": "/", "durable": true}"# }
+      return #"{"rabbit_version": "3.13.7", "queues": [\#(queues.joined(separator: ","))]}"#
+    }
+    let generated = try await plan(export(of: 111), route: route).procedure
+    for (name, bytes) in generated.files {
+      let text = String(decoding: bytes, as: UTF8.self)
+      try scratch.write(name, isEdited ? text.replacing(#""q99""#, with: #""q99", "x": 1"#) : text)
+    }
+    let script = try scratch.write("migrate.sh", generated.script)
+    let edited = try await plan(export(of: 111), route: route) { $0.script = script }
+    #expect(edited.topology.queues.count == count)
+    #expect(edited.tested.files.map(\.name) == generated.files.map(\.name))
+    guard count > 100 else { return }
+    await #expect(throws: CommandFailure.self) {
+      try await plan(export(of: 501), route: route) { $0.script = script }
+    }
+  }
+
   @Test func aChangeAppliesEntryByEntry() {
     let old: JSONValue = [["name": "a", "n": 1], ["name": "b", "n": 1], ["name": "c", "n": 1]]
     let new: JSONValue = [["name": "a", "n": 1, "m": 2], ["name": "c", "n": 3], ["name": "d"]]

@@ -144,6 +144,7 @@ await_empty(Arguments) ->
 %% No consumer returns to the old cluster, so its queues get their bindings back at once.
 retire(Arguments) ->
     stoat_record:remove(diverted, stoat_command:queues(Arguments)),
+    stoat_record:add(retired, [{Queue, true} || Queue <- stoat_command:queues(Arguments)]),
     stoat_holding:delete(Arguments).
 
 %% A queue of the old cluster may have expired since its clients left.
@@ -216,4 +217,17 @@ require_nothing_left([Cluster | Vhosts]) ->
      || {Queue, Total} <- Temporary],
     stoat_progress:report(
         [{{left, Queue}, text("~ts is not migrated, so its ~b messages stay in the ~s cluster",
-                              [label(Queue), Total, Cluster])} || {Queue, Total} <- Lasting]).
+                              [label(Queue), Total, Cluster])} || {Queue, Total} <- Lasting]
+        ++ [{{left, Queue}, text("no step has carried ~ts, so any message that it has stays in the "
+                                 "old cluster", [label(Queue)])}
+            || Cluster =:= <<"old">>, Queue <- uncarried()]).
+
+%% The queues of the export that an edited script leaves out. An empty one counts too, because a
+%% rehearsal empties retry queues sooner than the real cluster does.
+uncarried() ->
+    [Queue || Found <- stoat_broker:queues(), stoat_broker:is_lasting(Found),
+              stoat_broker:type(Found) =/= <<"stream">>,
+              {Vhost, Name} = Queue <- [stoat_broker:name(Found)],
+              string:prefix(Name, "federation: ") =:= nomatch,
+              maps:is_key({<<"queue">>, Vhost, Name}, fetch(expected)),
+              not maps:is_key(Queue, fetch(retired)), not maps:is_key(Queue, fetch(holding))].

@@ -21,6 +21,8 @@ defaults() ->
       consumed => #{},
       %% Whether another cluster takes messages from this one.
       is_carried => false,
+      %% The queues whose transfer to the new cluster has ended.
+      retired => #{},
       saved => #{}, nodes => #{}, replica => none,
       %% See stoat_hazards.
       dead_letter_targets => #{}, delay_queues => #{}, shovels => #{},

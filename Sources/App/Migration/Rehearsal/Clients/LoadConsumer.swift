@@ -27,6 +27,7 @@ final class LoadConsumer {
   private var subscription = Subscription.none(until: .zero)
   private var request: UInt64 = 0
   private var held: [ChannelDelivery] = []
+  private var acked: Set<String> = []
   /// By the token of their copies.
   private var republished: [UInt64: DeliveryReference] = [:]
   /// A copy for an exchange that only the script has used. It is sent after the last step, because
@@ -75,7 +76,8 @@ final class LoadConsumer {
       lastSettlement = now
       submit(.publish(copy))
     }
-    let backlog = isDraining ? 0 : queue.backlog
+    // After a fault, a queue may hold more than its estimated depth, and must still make room.
+    let backlog = isDraining || (queue.isFull && load.makesRoom) ? 0 : queue.backlog
     while !held.isEmpty, backlog == 0 || load.depth(of: queue.name) > backlog {
       let isSlow = queue.isFull && !load.makesRoom && !isDraining
       if isSlow, now - lastSettlement < .seconds(1) { return }
@@ -125,7 +127,9 @@ final class LoadConsumer {
 
   private func ack(_ delivery: ChannelDelivery, at now: Instant) {
     lastSettlement = now
-    load.add(-1, to: [queue.name])
+    // A duplicate has not added to the estimated depth.
+    let isNew = delivery.properties.messageID.map { acked.insert($0).inserted } ?? true
+    if isNew { load.add(-1, to: [queue.name]) }
     submit(.ack(delivery.reference, multiple: false))
   }
 

@@ -71,7 +71,9 @@ package struct RehearsalResult: Sendable {
     }
     let further = runs.dropFirst().map(\.title)
     let hasCaveats = runs.contains(where: \.account.hasCaveats)
-    return (hasCaveats ? "Apart from what you accepted, the procedure " : "The procedure ") + clean
+    return
+      (hasCaveats ? "Apart from what you accepted or edited, the procedure " : "The procedure ")
+      + clean
       + (further.isEmpty ? "" : ", and none with \(Readable.list(further))")
       + (runs.count < planned ? ". The other runs were not made." : ".")
   }

@@ -36,6 +36,9 @@ extension RunAccount {
         "The script stopped in the step \($0.lastStep), and was resumed: \($0.error ?? "")"
       } + all.filter(\.isAccepted).map { "Accepted: \(text(of: $0))." }
     notes += record.changes.prefix(20).map { "With your files, \($0)." }
+    if record.changes.count > 20 {
+      notes.append("The run's apps/record.json lists all \(record.changes.count) changed settings.")
+    }
     notes += run.timeline.unexplainedCrashes(ofQueuesAndChannels: false).prefix(5).map {
       "A node logged a crash outside its queues and channels: \($0)."
     }

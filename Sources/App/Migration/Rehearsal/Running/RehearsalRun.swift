@@ -81,7 +81,7 @@ struct RehearsalRun {
   }
 
   private mutating func migrate() async throws {
-    let before = try await RoutingSettings(of: clusters.old)
+    let before = try await RoutingSettings(of: clusters.old, importedFrom: plan.export)
     try await clients.start()
     let isComplete = try await performSteps()
     enter("after")
@@ -188,7 +188,8 @@ struct RehearsalRun {
         found: types[$0.qualifiedName])
     }
     let (kept, changes) = try await before.compare(
-      with: RoutingSettings(of: clusters[side]), of: plan.topology, isBack: isBack)
+      with: RoutingSettings(of: clusters[side], importedFrom: plan.export), of: plan.topology,
+      consumed: Set(host.usage.flatMap(\.consumed)), isBack: isBack)
     let isEdited = plan.script?.hasEditedFiles == true
     var differences = kept
     // The proposal does not describe what edited files create.

@@ -21,7 +21,7 @@ struct RoutingSettings: Sendable {
     Row = fun({resource, V, Kind, N}, Key, Value) ->
       [Line(Show(Kind)), Line(V), Line(N), Line(Key), Line(Value)] end,
     Plain = fun(Table) -> lists:sort([{K, V} || {K, _, V} <- Table]) end,
-    List = fun(L) when is_list(L) -> L; (_) -> [] end,
+    List = fun(D) when is_map(D) -> maps:to_list(D); (D) when is_list(D) -> D; (_) -> [] end,
     Keys = [<<"dead-letter-exchange">>, <<"dead-letter-routing-key">>, <<"message-ttl">>,
       <<"expires">>, <<"max-length">>, <<"max-length-bytes">>, <<"overflow">>,
       <<"delivery-limit">>, <<"ha-mode">>],
@@ -42,20 +42,28 @@ struct RoutingSettings: Sendable {
 
   private var values: [Subject: String] = [:]
 
-  init(of cluster: RabbitMQSystem) async throws {
+  /// It leaves out the TTLs that `export` has added, which would hide the loss of the user's own.
+  init(of cluster: RabbitMQSystem, importedFrom export: TestExport) async throws {
     let lines = try await cluster.evaluate(
       Self.query, asking: "its bindings", timeout: .seconds(60))
     for row in stride(from: 0, to: lines.count - 4, by: 5) {
       let name = QueueName(vhost: lines[row + 1], name: lines[row + 2])
-      values[Subject(kind: lines[row], name: name, key: lines[row + 3])] = lines[row + 4]
+      let subject = Subject(kind: lines[row], name: name, key: lines[row + 3])
+      // An argument comes before a policy's value.
+      let isAdded = subject.key == "message-ttl" && export.addedTTLs.contains(name.label)
+      values[subject] = isAdded ? lines[row + 4].cut(atFirst: " ")?.after : lines[row + 4]
     }
   }
 
   private static func words(_ value: String?) -> String { value.map { "'\($0)'" } ?? "not set" }
 
   /// What differs in `later`: first all that a migration must keep, and then the settings of queues
-  /// that it may change. Clients may add bindings.
-  func compare(with later: RoutingSettings, of topology: MigrationTopology, isBack: Bool)
+  /// that it may change. Clients may add bindings. A queue that is not `consumed` must keep its
+  /// TTL and its dead-letter exchange, because nothing else empties it.
+  func compare(
+    with later: RoutingSettings, of topology: MigrationTopology, consumed: Set<QueueName>,
+    isBack: Bool
+  )
     -> (differences: [String], changes: [String])
   {
     let queues = Dictionary(
@@ -71,7 +79,19 @@ struct RoutingSettings: Sendable {
         let text =
           "the \(subject.key) of \(name) is \(Self.words(new)), and was \(Self.words(old))"
         let mayChange = isQueue && !isBack && (queue?.moves == true || queue?.isClassic == false)
-        if mayChange { changes.append(text) } else { differences.append(text) }
+        let isStranding =
+          new == nil && ["message-ttl", "dead-letter-exchange"].contains(subject.key)
+          && queue?.expiresIntoQueue == true && !consumed.contains(subject.name)
+        // At-least-once dead-lettering needs this.
+        let isProposed =
+          subject.key == "overflow" && new == "reject-publish" && queue?.getsSafeDeadLetters == true
+        if isStranding {
+          differences.append(text + ", so its messages no longer reach their next queue")
+        } else if !mayChange {
+          differences.append(text)
+        } else if !isProposed {
+          changes.append(text)
+        }
       }
     }
     return (differences.sorted(), changes.sorted())

@@ -17,11 +17,14 @@ struct TestExport: Sendable {
   private static let longestRetry: Int64 = 5_000
   /// In milliseconds. No run lasts so long.
   static let longTime: Int64 = 1_800_000
+  static let maxSample = 500
   /// Besides one for each queue: those of the publishers, and of the drain.
   private static let ownConnections = 10
 
   /// How it differs from the export.
   private(set) var notes: [String] = []
+  /// The labels of the retry queues that got a shorter TTL beside that of their policy.
+  private(set) var addedTTLs: Set<String> = []
   private var sections: [JSONMember] = []
   private let links: [MigrationLink]
   private let hasOwnClients: Bool
@@ -29,9 +32,10 @@ struct TestExport: Sendable {
   private let raisesExpiry: Bool
 
   /// `release` is what the test nodes run. For generated clients, it keeps at most `sample` durable
-  /// queues. The user's programs get all, with the arguments that they declare.
-  init(_ topology: MigrationTopology, sample: Int?, release: BrokerRelease) {
-    let queues = Self.sample(topology, limit: sample ?? .max, release: release)
+  /// queues, but all whose labels are `required`. The user's programs get all, with the arguments
+  /// that they declare.
+  init(_ topology: MigrationTopology, sample: Int?, required: Set<String>, release: BrokerRelease) {
+    let queues = Self.sample(topology, limit: sample ?? .max, required: required, release: release)
     hasOwnClients = sample != nil
     raisesExpiry =
       sample != nil
@@ -116,11 +120,15 @@ struct TestExport: Sendable {
     sections.append(JSONMember(section, .array(entries)))
   }
 
-  private static func sample(_ topology: MigrationTopology, limit: Int, release: BrokerRelease)
+  private static func sample(
+    _ topology: MigrationTopology, limit: Int, required: Set<String>, release: BrokerRelease
+  )
     -> [Queue]
   {
-    let durable = topology.queues.filter { !$0.isTemporary }.grouped(by: \.group)
-      .flatMap { $0.enumerated() }.sorted { $0.offset < $1.offset }.prefix(limit).map(\.element)
+    let inTurn = topology.queues.filter { !$0.isTemporary }.grouped(by: \.group)
+      .flatMap { $0.enumerated() }.sorted { $0.offset < $1.offset }
+    let durable = inTurn.map(\.element).enumerated()
+      .filter { $0.offset < limit || required.contains($0.element.label) }.map(\.element)
     let temporary = topology.queues.filter {
       $0.isTemporary && !release.has(.transientQueuesDenied) && $0.entry["exclusive"] != true
         && !$0.name.hasBytePrefix("amq.")
@@ -217,6 +225,8 @@ struct TestExport: Sendable {
       ]
     }
     add("queues", entries)
+    let withoutArgument = queues.filter { $0.entry["arguments"]?["x-message-ttl"] == nil }
+    addedTTLs = Set(withoutArgument.map(\.label)).intersection(shortened)
     note("It shortened the TTL of these retry queues to 5 s", shortened)
     if raisesExpiry {
       notes.append("No queue could expire, because its clients do not declare retry queues.")
