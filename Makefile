@@ -106,6 +106,7 @@ soak: test-build
 	scripts/soak/oracle
 	scripts/soak/shrink
 	scripts/soak/bug-reports
+	scripts/soak/traces
 	scripts/soak/nightly
 	scripts/soak/slurm
 

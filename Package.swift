@@ -226,10 +226,10 @@ let targets: [Target] = [
   module(
     .shell, "Sources/Cluster/Systems",
     [
-      "CLibSSL", "Environment", "Locks", "CanonicalJSON", "Operations", "Features", "Harness",
-      "SystemControl", "Configurations", "AMQP", "Hosts", "Sockets", "Relays", "LogScans",
-      "DiskControl",
-    ], optimized: false),
+      "CLibSSL", "CScripts", "Environment", "Locks", "CanonicalJSON", "Operations", "Features",
+      "Harness", "SystemControl", "Configurations", "AMQP", "Hosts", "Sockets", "Relays",
+      "LogScans", "DiskControl",
+    ], exclude: ["RabbitMQ/Assets"], optimized: false),
   module(
     .shell, "Sources/Cluster/Management",
     [
@@ -640,7 +640,10 @@ let targets: [Target] = [
     ]),
   tests(
     .unit, "Tests/App/BugReportsTests",
-    ["Environment", "Operations", "Harness", "Scenarios", "Planning", "BugReports"]),
+    [
+      "Environment", "Operations", "Harness", "SystemControl", "Scenarios", "Sessions", "Planning",
+      "BugReports",
+    ]),
   tests(
     .unit, "Tests/App/Migration/RehearsalTests",
     [

@@ -52,6 +52,11 @@ package struct RunDirectory: Hashable, Sendable {
   /// The verdicts for systems that show tests.
   package var junit: String { path + "/junit.xml" }
 
+  /// What the replicas applied, with one file per node.
+  package var traces: String { path + "/traces" }
+
+  package func trace(of node: String) -> String { "\(traces)/\(node).tsv" }
+
   /// The directory `nodes/<node>` for what belongs to one node; it is created if need be.
   package func node(_ name: String) throws(StoreError) -> String {
     let directory = "\(path)/nodes/\(Self.plain(name))"

@@ -39,6 +39,7 @@ package enum SystemOption: String, Hashable, Sendable, CaseIterable {
   case home = "--rabbitmq-home"
   case upgradeTo = "--upgrade-to"
   case khepri = "--khepri"
+  case trace = "--trace"
   case packetFilter = "--cuts"
   case otherClient = "--client"
   case plantedBugs = "--plant-bug"

@@ -57,6 +57,11 @@ extension SystemCapabilities {
       because: Limitation(
         "--hosts and --host do not apply to an attached cluster", remedy: "remove them"))
     system.remove(
+      .option(.trace),
+      because: Limitation(
+        "Stoat loads no code into an attached cluster, so it cannot trace replicas",
+        remedy: "remove --trace"))
+    system.remove(
       .nodeTriggers,
       because: Limitation("on an attached cluster", remedy: "use at or after"))
     system.remove(.applications, because: .applicationsNeedOwnNodes)

@@ -6,9 +6,10 @@ extension SystemCapabilities {
   package static func embedded(policyKeys: [String], queueArguments: [String]) -> Self {
     var system = ownBroker(.embedded, queueArguments: queueArguments)
     system.policyKeys = policyKeys
-    system.remove(
-      .option(.khepri),
-      because: Limitation("--khepri applies only to RabbitMQ", remedy: "remove --system"))
+    for option in [SystemOption.khepri, .trace] {
+      let reason = "\(option.rawValue) applies only to RabbitMQ"
+      system.remove(.option(option), because: Limitation(reason, remedy: "remove --system"))
+    }
     return system
   }
 

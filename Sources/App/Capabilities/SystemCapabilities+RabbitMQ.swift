@@ -28,6 +28,13 @@ extension SystemCapabilities {
         effect: isConfirmed ? .unavailable : .unconfirmed)
       system.remove(.option(.khepri), because: lack)
     }
+    if !release.has(.traceableReplicas) {
+      let lack = Limitation(
+        "Stoat cannot trace the replicas of RabbitMQ \(release)",
+        remedy: "remove --trace, or use a version \(RabbitMQFeature.traceableReplicas.releases)",
+        effect: effect)
+      system.remove(.option(.trace), because: lack)
+    }
     guard let upgrade else { return system }
     system.restrict(to: upgrade, effect: effect)
     if let obstacle = upgrade.obstacle(toUpgradeFrom: release) {

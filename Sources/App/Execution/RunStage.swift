@@ -51,6 +51,8 @@ struct RunStage: Sendable {
     let load: RunExecutor.MachineWatch = {
       SelfWatch.machine(since: figures, now: machine.figures())
     }
+    let tracing = (system as? any ReplicaTracing).flatMap { $0.tracesReplicas ? $0 : nil }
+    try await tracing?.restartTraces()
     var stage = self
     let (outcome, ending): (RunOutcome, RunRecorder.Ending)
     if plan.application == nil {
@@ -77,6 +79,7 @@ struct RunStage: Sendable {
       warnings.insert(RunWarning(.other, text), at: 0)
     }
     warnings += (ending.trouble.map { [RunWarning(.historyWrite, $0)] } ?? [])
+    if let tracing { warnings += await storeTraces(of: tracing) }
     do throws(StoreError) {
       let records = RunRecords(directory: directory)
       try records.write(description, surroundings, watch: watch)
@@ -85,6 +88,21 @@ struct RunStage: Sendable {
       warnings.append(RunWarning(.historyWrite, error.description))
     }
     return RecordedStage(stage: stage, description: description, watch: watch, warnings: warnings)
+  }
+
+  /// A trace that is missing makes its guarantee unknown.
+  private func storeTraces(of system: any ReplicaTracing) async -> [RunWarning] {
+    var warnings: [RunWarning] = []
+    for node in system.nodes {
+      do {
+        try RunDirectory.makeDirectories(directory.traces)
+        let trace = try await system.takeTrace(of: node)
+        try directory.write(trace, to: directory.trace(of: node.description))
+      } catch {
+        warnings.append(RunWarning(.other, "could not store the trace of \(node): \(error)"))
+      }
+    }
+    return warnings
   }
 
   private func runWorkload(

@@ -18,6 +18,7 @@ package struct ReplayInput {
   /// Whether `--system` and `--client` were given, which their defaults do not show.
   private let namesSystem: Bool
   private let namesClient: Bool
+  private let namesTrace: Bool
   private let notices: Notices
 
   package init(_ input: SystemInput, namesSystem: Bool, namesClient: Bool, notices: Notices)
@@ -26,6 +27,7 @@ package struct ReplayInput {
     options = try await input.spec(notices: notices)
     self.namesSystem = namesSystem
     self.namesClient = namesClient
+    namesTrace = input.trace != nil
     self.notices = notices
   }
 
@@ -84,6 +86,7 @@ package struct ReplayInput {
       chosen.upgradeTo
       ?? RabbitMQRelease.replayTarget(requested: stored?.upgradeTo, recorded: run.upgradeVersion)
     if stored?.usesKhepri ?? Self.optedIntoKhepri(run) { chosen.usesKhepri = true }
+    if stored?.tracesReplicas == true, !namesTrace { chosen.tracesReplicas = true }
     return chosen
   }
 

@@ -93,6 +93,13 @@ package struct HistoryCheck {
     return PlanOptions.demands(on: reader.header, isFaulted: false).queues.map(\.requirements)
   }
 
+  private func traces(of nodes: [NodeID]) throws -> ReplicaTraces {
+    try ReplicaTraces(of: nodes) { node in
+      let path = directory.trace(of: node.description)
+      return Paths.isFile(path) ? try SmallFile.read(path, limit: 2 * ReplicaTraces.maxBytes) : []
+    }
+  }
+
   private func judged(
     by plan: TestPlan, checkers: [any Checker.Type], measuresLatency: Bool = true,
     losses: ApplicationLosses? = nil
@@ -100,9 +107,12 @@ package struct HistoryCheck {
     var plan = plan
     plan.criteria.rules = rules
     if let requeuePolicy { plan.criteria.requeuePolicy = requeuePolicy }
+    var isTraced = self.plan != nil && Paths.isDirectory(directory.traces)
     if self.plan != nil, let spec = try? RunSpec(in: directory), spec.plan.seed == plan.seed {
       plan.criteria.enablesKhepri = spec.system.usesKhepri
+      isTraced = spec.system.tracesReplicas
     }
+    if isTraced { plan.criteria.traces = try traces(of: plan.nodes) }
     let attribution =
       try losses ?? plan.application.map { _ in try attributeLosses(under: plan).losses }
     var judge = try HistoryJudge(

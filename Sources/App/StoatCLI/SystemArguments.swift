@@ -55,6 +55,14 @@ struct SystemArguments: ParsableArguments {
   @Flag(help: "Use the Khepri metadata store on RabbitMQ 4.0 and 4.1; it is the default from 4.2.")
   var khepri = false
 
+  @Flag(
+    inversion: .prefixedNo,
+    help: """
+      Record what each replica of a quorum queue applies, and check that they agree; needs \
+      RabbitMQ 3.13 or later. (default: only in stoat explore)
+      """)
+  var trace: Bool?
+
   @Option(help: "The second octet of the run's 127.x.y.z addresses. (default: any free one)")
   var netOctet: Int?
 
@@ -85,6 +93,7 @@ struct SystemArguments: ParsableArguments {
     input.rabbitmq = rabbitmq
     input.upgradeTo = upgradeTo
     input.khepri = khepri
+    input.trace = trace
     input.netOctet = netOctet
     input.keepData = keepData
     input.keepRemote = keepRemote

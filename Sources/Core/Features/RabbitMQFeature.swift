@@ -34,6 +34,8 @@ package enum RabbitMQFeature: Hashable, Sendable, CaseIterable {
   case relaxedRedeclaration
   /// `forget_cluster_node` removes the node from its quorum queues first.
   case shrinkBeforeForgetting
+  /// stoat_trace.erl knows the records of its state machine.
+  case traceableReplicas
   /// A former leader's replica can stall for good after a partition (rabbitmq/ra#508).
   case stallingReplicas
   /// A quorum queue from 3.13 can stop taking snapshots after a restart (rabbitmq-server#16974).
@@ -88,6 +90,7 @@ package enum RabbitMQFeature: Hashable, Sendable, CaseIterable {
     case .deliveryLimitIgnoresNacks: .from([4, 3])
     case .relaxedRedeclaration: .from([3, 11, 16])
     case .shrinkBeforeForgetting: .from([4, 2, 6])
+    case .traceableReplicas: .from([3, 13])
     case .stallingReplicas: .before([4, 0, 7])
     case .stalledSnapshotsAfterUpgrade: .from([4, 3], before: [4, 3, 4])
     case .policyKeyBlocklists: .from([3, 9])

@@ -144,7 +144,7 @@ package enum ScenarioSchema {
       ],
       "stall-every": reference("time", "The interval between stalls."),
       "stall-for": reference("time", "The length of each stall."),
-      "loss": text(share, "The packet loss rate; requires --hosts."),
+      "loss": text(share, "The packet loss rate; requires root or passwordless sudo."),
       "doubles": text(share, "The packet duplication rate; requires --hosts."),
       "reordering": text(share, "The packet reordering rate; requires --hosts."),
     ],

@@ -115,8 +115,11 @@ import Testing
       ("4.1.1", [.nodeFailure, .manyConsumers], []),
     ] as [(String, [KnownBug.Condition], [String])])
   func aLossMatchesByVersionAndRun(version: String, met: [KnownBug.Condition], bugs: [String]) {
-    let match = KnownMatch(finding("at-least-once"), version: version, holds: met.contains)
+    let untraced = met + [.divergentCommands, .divergentStates]
+    let match = KnownMatch(finding("at-least-once"), version: version, holds: untraced.contains)
     #expect(match.bugs.map(\.scenario) == bugs)
+    let agreeing = KnownMatch(finding("at-least-once"), version: version, holds: met.contains)
+    #expect(agreeing.bugs.isEmpty, "neither bug explains a loss if the replicas' traces agree")
     #expect(
       match.text.contains("matches #13971, fixed in 4.1.1") == bugs.contains("many-consumers"))
     #expect(match.text.contains("no known match") == bugs.isEmpty)

@@ -55,11 +55,12 @@ import Testing
     #expect(mutated > CleanHistoryTests.histories)
     // These histories churn no queues; QueueLifecycleTests mutates simulated runs that do.
     // Nor do they poll nodes; the tests in Liveness mutate stories that do.
+    // ReplicaTraceTests mutates traces.
     #expect(
       broken
         == Set(Guarantee.allCases).subtracting([
           .clusterRecovers, .progress, .singleActive, .queueLifecycle,
-          .stableOffsets, .noSkips, .routing,
+          .stableOffsets, .noSkips, .routing, .stateMachineSafety,
         ]))
   }
 

@@ -43,6 +43,7 @@ struct Story {
     checker != LinearizableQueueChecker.self && checker != Redelivery.self
       && checker != Promotion.self && checker != SingleActive.self
       && checker != ClusterRecovery.self && checker != ProgressChecker.self
+      && checker != StateMachineSafety.self
   }
   /// What they can judge of the queues of `header`.
   static let guarantees = Guarantee.allCases.filter { guarantee in

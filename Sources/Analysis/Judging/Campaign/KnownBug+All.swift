@@ -104,8 +104,10 @@ extension KnownBug {
         The former leader applies uncommitted entries at the end of its log. A single Ra follower \
         does so before the fix, and not after it.
         """,
-      symptoms: [.atLeastOnce, .replicasAgree, .flaggedRedelivery, .noOrphans],
-      conditions: [.leaderChange]),
+      symptoms: [
+        .atLeastOnce, .replicasAgree, .flaggedRedelivery, .noOrphans, .stateMachineSafety,
+      ],
+      conditions: [.leaderChange, .divergentCommands]),
     KnownBug(
       scenario: "many-consumers",
       title: "Replicas of a quorum queue with many consumers diverge when a follower fails",
@@ -120,8 +122,8 @@ extension KnownBug {
         more than 32 keys by hash. On 3.13.7 the bug appeared with 33 consumers and not with 32; \
         no broker with only the fix was run.
         """,
-      symptoms: [.atLeastOnce, .replicasAgree, .flaggedRedelivery],
-      conditions: [.nodeFailure, .manyConsumers]),
+      symptoms: [.atLeastOnce, .replicasAgree, .flaggedRedelivery, .stateMachineSafety],
+      conditions: [.nodeFailure, .manyConsumers, .divergentStates]),
     KnownBug(
       scenario: "remove-during-upgrade",
       title: "Removing a member during the upgrade to 4.x breaks a quorum queue for good",

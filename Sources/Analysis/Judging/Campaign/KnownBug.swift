@@ -22,6 +22,8 @@ package struct KnownBug: Hashable, Sendable {
     case crashReason(String)
     /// No process of the failing queues crashed.
     case noCrash
+    /// If the replicas' traces are complete, they first differ in this way.
+    case divergentCommands, divergentStates
   }
 
   /// The name of the scenario.

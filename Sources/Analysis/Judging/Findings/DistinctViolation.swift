@@ -6,7 +6,8 @@ package import Operations
 package struct DistinctViolation {
   /// The most serious first; guarantees that are not listed follow.
   private static let ranking: [Guarantee] = [
-    .atLeastOnce, .deadLetters, .clusterRecovers, .progress, .singleActive, .replicasAgree,
+    .atLeastOnce, .deadLetters, .clusterRecovers, .progress, .singleActive, .stateMachineSafety,
+    .replicasAgree,
     .integrity, .noResurrection, .linearizableBag,
     .linearizableFIFO, .exactlyOnceEffect, .eventualDrain, .noOrphans, .exclusiveHold,
     .channelOrder, .flaggedRedelivery,
@@ -53,6 +54,7 @@ package struct DistinctViolation {
     if guarantee == .cleanLogs { return isAboutLogs }
     if guarantee == .clusterRecovers { return finding.guarantee == .clusterRecovers }
     guard type.kind == kind else { return false }
+    if guarantee == .replicasAgree { return finding.guarantee == .stateMachineSafety }
     if guarantee == .linearizableFIFO { return finding.guarantee == .linearizableBag }
     // A lost message is never processed; one that is processed twice is another problem.
     return guarantee == .exactlyOnceEffect && finding.guarantee == .atLeastOnce
@@ -74,7 +76,7 @@ package struct DistinctViolation {
     return switch finding.guarantee {
     case .atLeastOnce: "\(Readable.counted(count, "confirmed message")) lost"
     case .deadLetters: "\(Readable.counted(count, "dead letter")) lost"
-    case .replicasAgree: "replicas diverged"
+    case .replicasAgree, .stateMachineSafety: "replicas diverged"
     case .integrity where kind == .stream: "phantom, corrupt or duplicate messages were stored"
     case .integrity: "phantom or corrupt messages were delivered"
     case .noResurrection: "acked messages were delivered again"

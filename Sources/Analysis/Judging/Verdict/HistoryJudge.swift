@@ -14,6 +14,8 @@ package import Operations
 ///
 /// Findings, verdict, totals and doubts are made here once; everything else reads them.
 package struct HistoryJudge: Sendable {
+  private static let ofApplications = ApplicationPlan.guarantees + [.stateMachineSafety]
+
   private let plan: TestPlan
   private let isPlanKnown: Bool
   private let requirementsIfCalm: [Requirements]?
@@ -88,11 +90,11 @@ package struct HistoryJudge: Sendable {
       PlannedSchedule(plan.schedule).steps.compactMap { step in step.ends.map { (step.id, $0) } },
       uniquingKeysWith: { first, _ in first })
     // The other checkers rely on how Stoat's own clients behave.
-    let judged = ApplicationPlan.guarantees
     suite = CheckerSuite(
       header: header, criteria: plan.criteria,
       checkers: plan.application == nil
-        ? checkers : checkers.filter { $0.guarantees.contains(where: judged.contains) })
+        ? checkers : checkers.filter { $0.guarantees.contains(where: Self.ofApplications.contains) }
+    )
   }
 
   /// Throws if the plan lacks a queue of the history, or calls it otherwise.
@@ -155,7 +157,8 @@ package struct HistoryJudge: Sendable {
   /// of the history; nil if nothing is.
   package mutating func conclude(truncation: String? = nil) -> Judged {
     precondition(!isSplit, "a split judge is joined before it concludes")
-    let report = suite.conclude()
+    var report = suite.conclude()
+    locateLosses(in: &report)
     latency?.confirm(late: suite.lateConfirms)
     timeline.dateLogLines(by: header)
     if self.plan.criteria.rules >= .effects { timeline.effects = faults.effects.merged }
@@ -163,7 +166,7 @@ package struct HistoryJudge: Sendable {
       var answer = answer
       answer.report = adapt(destroyed.excusing(answer.report))
       if self.plan.application != nil {
-        answer.report.findings.removeAll { !ApplicationPlan.guarantees.contains($0.guarantee) }
+        answer.report.findings.removeAll { !Self.ofApplications.contains($0.guarantee) }
       }
       return answer
     }
@@ -179,6 +182,7 @@ package struct HistoryJudge: Sendable {
     for index in run.queues.indices {
       let times = latency?.times(of: run.queues[index].description.id)
       run.queues[index].latency = times.flatMap(QueueLatency.init)
+      run.queues[index].claimStateMachineSafety()
       guard plan.criteria.rules >= .account, plan.application == nil else { continue }
       run.queues[index].requireAccount(
         of: plan.queues[index], generatorVersion: isPlanKnown ? plan.generatorVersion : nil)
@@ -196,6 +200,17 @@ package struct HistoryJudge: Sendable {
     return Judged(
       run: run, plan: plan, isPlanKnown: isPlanKnown, header: header, length: last - .zero,
       answers: answers, imported: imported, ownFindings: report.findings)
+  }
+
+  /// The traces cannot identify the messages of an application.
+  private func locateLosses(in report: inout SuiteReport) {
+    guard let traces = plan.criteria.traces, plan.application == nil,
+      report.findings.contains(where: { $0.guarantee == .atLeastOnce && !$0.witnesses.isEmpty })
+    else { return }
+    let locator = LossLocator(traces)
+    for place in report.answers.indices {
+      locator.explain(&report.answers[place].report, of: header.queues)
+    }
   }
 
   /// Where the plan and the history tell of two runs, though not surely.
@@ -218,6 +233,7 @@ package struct HistoryJudge: Sendable {
   /// The plan with what is asked of the queues, after all that is known of the run.
   private var demands: TestPlan {
     var plan = plan
+    plan.criteria.traces = nil
     guard timeline.faults.isEmpty else { return plan }
     if let requirementsIfCalm {
       for place in plan.queues.indices {
@@ -254,6 +270,19 @@ package struct UnplannedQueue: Error, Hashable, Sendable, CustomStringConvertibl
 
   /// For people.
   package var description: String { "the history's queue \(name) is not in the plan" }
+}
+
+extension QueueResult {
+  /// Tracing is no part of a plan. In a traced run, a divergence fails the queue, and a gap in the
+  /// traces makes it unknown.
+  fileprivate mutating func claimStateMachineSafety() {
+    guard let found = finding(.stateMachineSafety), !concerns(found.guarantee) else { return }
+    if case .unknown = found.judgement {
+      required.append(found.guarantee)
+    } else {
+      claimed.append(found.guarantee)
+    }
+  }
 }
 
 extension RunTimeline {

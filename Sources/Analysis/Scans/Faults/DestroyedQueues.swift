@@ -14,7 +14,7 @@ package struct DestroyedQueues: Sendable {
   private static let excused: [Guarantee] = [
     .atLeastOnce, .deadLetters, .exactlyOnceEffect, .linearizableFIFO, .linearizableBag,
     .emptyWhileReady, .requeuePosition, .eventualDrain, .boundedUnavailability, .progress,
-    .replicasAgree, .noOrphans, .stableOffsets, .noSkips, .routing,
+    .replicasAgree, .noOrphans, .stableOffsets, .noSkips, .routing, .stateMachineSafety,
   ]
 
   /// The guarantees that no queue can keep without the cluster's metadata.

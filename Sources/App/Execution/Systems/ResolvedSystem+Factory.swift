@@ -37,6 +37,7 @@ extension ResolvedSystem {
     options.mountsDisks = plan?.schedule.needsFaultFileSystem ?? false
     options.keepsDistantFiles = spec.keepsRemoteFiles
     options.usesKhepri = spec.usesKhepri
+    options.tracesReplicas = spec.tracesReplicas
     options.hasStreams = plan?.hasStreams ?? false
     options.hasTransientQueues = plan?.mayDeclareTransientQueues ?? false
     return options

@@ -74,6 +74,7 @@ extension SystemSpec {
       case .home: home != nil
       case .upgradeTo: upgradeTo != nil
       case .khepri: usesKhepri
+      case .trace: tracesReplicas
       case .packetFilter: cuts != .relay
       case .otherClient: client != .stoat
       case .plantedBugs: !plantedBugs.isEmpty

@@ -26,7 +26,7 @@ package struct SearchInput: Sendable {
     }
     if let runs, runs < 1 { throw CommandFailure.usage("--runs takes at least 1, not \(runs)") }
     try checkRange("--jobs", jobs, 1...64)
-    let resolved = try await system.resolved(isDryRun: isDryRun, notices: notices)
+    let resolved = try await resolve(system.spec(isDryRun: isDryRun, notices: notices))
     let spec = resolved.spec
     var settings = try await SearchSpace(plan, on: resolved, notices: notices)
       .settings(isDryRun: isDryRun)
@@ -49,7 +49,19 @@ package struct SearchInput: Sendable {
     }
     var other = spec
     (other.version, other.home) = (verifyOn, nil)
-    return try await other.resolved()
+    return try await resolve(other)
+  }
+
+  /// By default, a search traces replicas wherever it can.
+  private func resolve(_ spec: SystemSpec) async throws -> ResolvedSystem {
+    var spec = spec
+    spec.tracesReplicas = system.trace ?? false
+    let resolved = try await spec.resolved()
+    guard system.trace == nil, resolved.capabilities.release != nil,
+      resolved.capabilities.supports(.option(.trace))
+    else { return resolved }
+    spec.tracesReplicas = true
+    return try await spec.resolved()
   }
 
   private func workers(on spec: SystemSpec) throws -> Int {

@@ -80,6 +80,15 @@ struct Triage {
     return Set(queues.compactMap { $0.finding(.progress)?.witnesses.first?.symptom })
   }
 
+  private func tracesAllow(_ divergence: MeasureKey, in names: [String]) -> Bool {
+    let queues = run.queues.filter { names.contains($0.description.name) }
+    return queues.isEmpty
+      || queues.contains { queue in
+        let judgement = queue.finding(.stateMachineSafety)?.judgement
+        return queue.count(divergence) != nil || (judgement != .held && judgement != .violated)
+      }
+  }
+
   private func holds(_ condition: KnownBug.Condition, for names: [String], crash: CrashReport?)
     -> Bool
   {
@@ -110,6 +119,8 @@ struct Triage {
       return queues.contains { queue in consumers.count { $0.queue == queue.id } > 32 }
     case .crashReason(let text): return crash?.hasInReason(text) == true
     case .noCrash: return crash == nil
+    case .divergentCommands: return tracesAllow(.firstDifferentCommand, in: names)
+    case .divergentStates: return tracesAllow(.firstDifferentState, in: names)
     case .stall(let symptoms): return !stalls(of: names).isDisjoint(with: symptoms)
     }
   }
@@ -124,7 +135,10 @@ extension TrialFinding {
   }
 
   /// What happened and whether it is known, as sentences.
-  var explanation: [String] {
+  var explanation: [String] { account + [known?.text].compactMap(\.self) }
+
+  /// What happened, as sentences.
+  var account: [String] {
     let caused = consequences.map {
       ($0.queueType == nil ? "a channel in " : "") + ($0.crashSite ?? "")
     }
@@ -132,7 +146,6 @@ extension TrialFinding {
       isOnlyCrash && crash != nil ? nil : detail,
       crash.map { "\($0.frame) crashed with the reason \($0.reason)." },
       caused.isEmpty ? nil : "Crashes that followed from it: \(Readable.list(caused)).",
-      known?.text,
     ].compactMap(\.self)
   }
 }

@@ -128,7 +128,7 @@ extension OptionReader<PlanInput> {
 
 extension OptionReader<SystemInput> {
   fileprivate static var all: [Self] {
-    [
+    toggle("trace", \.trace) + [
       .value("system", \.system) { $0 },
       .list("plant-bug", \.plantBug),
       .value("client", \.client) { $0 },

@@ -36,15 +36,24 @@ package struct RunSpec: Hashable, Sendable, JSONRecord {
   /// The plans in the order in which they run.
   package var plans: [TestPlan] { [control, plan].compactMap(\.self) }
 
-  /// The contents of spec.json. It holds no credentials.
-  package static let codec = JSONCodec<Self>.object(StoredFormat("stoat-spec")) { field in
-    let system = try field("system", \.system, .record)
-    var spec = try RunSpec(
-      plan: field("plan", \.plan, .record),
-      control: field("control", \.control, .optional(.record)), system: system)
-    spec.seedlessDigest = try field("seedless_plan_digest", \.seedlessDigest, .optional(.string))
-    spec.summary = try field("summary", \.summary, .optional(.string))
-    return spec
+  /// The contents of spec.json. It holds no credentials. A traced run has version 2, which a
+  /// release that would ignore its traces refuses.
+  package static let codec: JSONCodec<Self> = JSONCodec { spec in
+    format(version: spec.system.tracesReplicas ? 2 : 1).write(spec)
+  } read: { reader in
+    try format(version: reader.value["version"] == 2 ? 2 : 1).read(reader)
+  }
+
+  private static func format(version: Int64) -> JSONCodec<Self> {
+    .object(StoredFormat("stoat-spec", version: version)) { field in
+      let system = try field("system", \.system, .record)
+      var spec = try RunSpec(
+        plan: field("plan", \.plan, .record),
+        control: field("control", \.control, .optional(.record)), system: system)
+      spec.seedlessDigest = try field("seedless_plan_digest", \.seedlessDigest, .optional(.string))
+      spec.summary = try field("summary", \.summary, .optional(.string))
+      return spec
+    }
   }
 
   /// The spec of a stored run; nil if the run has no spec.json.

@@ -18,6 +18,7 @@ extension SystemSpec: JSONRecord {
     spec.home = try field("rabbitmq_home", \.home, .optional(.string))
     spec.upgradeTo = try field("upgrade_to", \.upgradeTo, .optional(.string))
     spec.usesKhepri = try field("khepri", \.usesKhepri, .bool)
+    spec.tracesReplicas = try field("trace", \.tracesReplicas, .bool, omitting: false)
     spec.plantedBugs = try field("planted_bugs", \.plantedBugs, .list(.string))
     spec.diskLoser = try field("lose_disk", \.diskLoser, .optional(.node(of: 9)))
     spec.addresses = try field("attach", \.addresses, .list(address))

@@ -40,6 +40,8 @@ package struct SystemSpec: Hashable, Sendable {
   /// The RabbitMQ that the fault `upgrade` switches to: a version, or an absolute directory.
   package var upgradeTo: String?
   package var usesKhepri = false
+  /// Whether the nodes record what the replicas of quorum queues apply.
+  package var tracesReplicas = false
 
   /// The names of the bugs that are planted in the embedded broker.
   package var plantedBugs: [String] = []

@@ -25,6 +25,8 @@ package struct SystemInput: Sendable {
   package var rabbitmq: String?
   package var upgradeTo: String?
   package var khepri = false
+  /// Nil for the command's default.
+  package var trace: Bool?
   package var netOctet: Int?
   package var keepData = false
   package var keepRemote = false
@@ -53,6 +55,7 @@ package struct SystemInput: Sendable {
     spec.home = rabbitmqHome
     spec.upgradeTo = upgradeTo.map { Self.upgradeTarget($0) }
     spec.usesKhepri = khepri
+    spec.tracesReplicas = trace ?? false
     spec.plantedBugs = plantBug.map { bug in
       PlantedBugs.allNames.first { $0.lowercased() == bug.lowercased() } ?? bug
     }
@@ -116,6 +119,7 @@ extension SystemSpec {
       if let home { words += ["--rabbitmq-home", home] }
       if let next = upgradeTo { words += ["--upgrade-to", next] }
       if usesKhepri { words.append("--khepri") }
+      if tracesReplicas { words.append("--trace") }
     }
     if hosts != nil { words += ["--hosts", "HOSTS_FILE"] }
     if cuts != .relay { words += ["--cuts", cuts.rawValue] }

@@ -62,6 +62,10 @@ static const unsigned char settings_check[] = {
 #embed "../../../App/Migration/Rehearsal/Assets/stoat_settings.erl" suffix(, 0)
 };
 
+static const unsigned char trace_module[] = {
+#embed "../../../Cluster/Systems/RabbitMQ/Assets/stoat_trace.erl" suffix(, 0)
+};
+
 static const unsigned char reproduction_shell[] = {
 #embed "../../../App/BugReports/Assets/run.sh" suffix(, 0)
 };
@@ -78,6 +82,7 @@ const char *stoat_migration_calls(void) { return (const char *)migration_calls; 
 const char *stoat_migration_loader(void) { return (const char *)migration_loader; }
 const char *stoat_migration_modules(void) { return (const char *)migration_modules; }
 const char *stoat_settings_check(void) { return (const char *)settings_check; }
+const char *stoat_trace_module(void) { return (const char *)trace_module; }
 const char *stoat_debian_script(void) { return (const char *)debian_script; }
 const char *stoat_dashboard_style(void) { return (const char *)dashboard_style; }
 const char *stoat_dashboard_script(void) { return (const char *)dashboard_script; }

@@ -31,6 +31,8 @@ package struct ClusterOptions: Sendable {
   package var mountsDisks = false
   /// Whether RabbitMQ is told to keep its metadata in Khepri, as it does by itself since 4.3.
   package var usesKhepri = false
+  /// Whether the nodes record what the replicas of quorum queues apply.
+  package var tracesReplicas = false
   /// Told about what should not be missed although it went well in the end, e.g. a boot that
   /// hung and was cured.
   package var onNotice: @Sendable (String) -> Void

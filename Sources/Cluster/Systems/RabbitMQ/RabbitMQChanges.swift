@@ -16,6 +16,10 @@ extension RabbitMQConfiguration {
           .deadLetterRetry,
           "retried unconfirmed dead letters after \(deadLetterTimeoutSeconds) s, not 180 s"))
     }
+    if tracesReplicas {
+      changes.append(
+        SetupChange(.tracing, "traced the replicas of quorum queues"))
+    }
     return changes
   }
 }

@@ -18,6 +18,7 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
   var machineNames: [Setting] = []
   /// Whether rabbitmq.conf restores the default of official 4.3 releases, which Debian changes.
   var deniesTransientQueues = false
+  var tracesReplicas = false
 
   /// The same with words in place of the secrets: what a run tells of its configuration.
   var withoutSecrets: RabbitMQConfiguration {
@@ -225,6 +226,7 @@ extension RabbitMQConfiguration {
           workingDirectory: data, output: places.outputFile(of: node)),
         directories: [places.configDirectory(of: node), places.logDirectory(of: node), data],
         log: layout.logFile(of: node), service: places.service(of: node))
+      if tracesReplicas { programs[node]?.daemon.environment.merge(TraceModule.environment) { $1 } }
       guard !clockLibraries.isEmpty else { return }
       let variables = FakeClock.environment(
         library: clockLibraries[places.sitePlace(of: node)], file: places.clockFile(of: node))

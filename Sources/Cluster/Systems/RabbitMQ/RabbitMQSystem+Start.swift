@@ -69,6 +69,9 @@ extension RabbitMQSystem {
     for file in configuration.files(of: node) {
       try await host.write(file.text, to: "\(config)/\(file.name)", mode: 0o600)
     }
+    if options.tracesReplicas {
+      try await host.write(TraceModule.source, to: "\(config)/\(TraceModule.fileName)", mode: 0o600)
+    }
     if options.fakesClocks { try await setClock(of: node, to: ClockSkew()) }
     // Erlang refuses a cookie that others may read.
     try await host.write(

@@ -74,6 +74,7 @@ package final class RabbitMQSystem: MountedSystem, StreamReplication, Sendable {
     let layout = RabbitMQLayout(network.layout)
     var configuration = RabbitMQConfiguration(layout: layout, plan: plan, secrets: .drawn())
     configuration.clockLibraries = clockLibraries
+    configuration.tracesReplicas = options.tracesReplicas
     streamLinks =
       options.hasStreams
       ? try await StreamLinks(network.layout, on: places, token: token, clock: clock) : nil

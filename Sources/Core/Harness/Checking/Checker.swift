@@ -68,6 +68,8 @@ public struct Criteria: Hashable, Sendable {
   package var datesLosses = false
   /// The confirmed messages whose loss an application's own choices explain.
   package var explainedLosses: [MessageID: ExemptionCount] = [:]
+  /// Nil unless the run traced its replicas.
+  package var traces: ReplicaTraces?
   package var rules = RulesVersion.current
 
   /// Criteria.

@@ -32,6 +32,7 @@ enum BuiltInGuarantee: String, Hashable, Sendable, CaseIterable {
   case stableOffsets = "stable-offsets"
   case noSkips = "no-skipped-offsets"
   case routing = "binding-routes"
+  case stateMachineSafety = "state-machine-safety"
 }
 
 extension BuiltInGuarantee {
@@ -67,6 +68,7 @@ extension BuiltInGuarantee {
     case .stableOffsets: .stableOffsets
     case .noSkips: .noSkips
     case .routing: .routing
+    case .stateMachineSafety: .stateMachineSafety
     }
   }
 }
@@ -237,6 +239,15 @@ extension GuaranteeFacts {
       reducing: .nothing(
         "replicas are compared only when the queue is idle, which depends on every message"),
       keeps: .proofs))
+
+  fileprivate static let stateMachineSafety = GuaranteeFacts(
+    promise: "the replicas of a quorum queue apply the same commands and reach the same state",
+    needs: "`--trace`",
+    violation:
+      "The replicas diverged: they applied different commands or reached different states.",
+    excerpt: ExcerptRules(
+      .none, reducing: .nothing("its evidence is in the traces, not in the history"),
+      keeps: .faults))
 
   fileprivate static let oldestPromoted = GuaranteeFacts(
     promise: "the oldest surviving mirror is promoted when the leader fails",

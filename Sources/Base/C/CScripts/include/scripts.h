@@ -19,6 +19,9 @@ const char *_Nonnull stoat_migration_modules(void);
 /// The text of stoat_settings.erl in Sources/App/Migration/Rehearsal/Assets.
 const char *_Nonnull stoat_settings_check(void);
 
+/// The text of stoat_trace.erl in Sources/Cluster/Systems/RabbitMQ/Assets.
+const char *_Nonnull stoat_trace_module(void);
+
 /// The texts of run.sh and reproduce.py in Sources/App/BugReports/Assets.
 const char *_Nonnull stoat_reproduction_shell(void);
 const char *_Nonnull stoat_reproduction_parts(void);

@@ -1,0 +1,99 @@
+import Environment
+import Harness
+import Operations
+
+/// What the traces of a run say that each queue's replicas applied.
+struct AppliedEntries: Sendable {
+  /// Why entries may be missing from the traces; nil if only the tails of stopped nodes may be.
+  private(set) var gap: String?
+  /// By the queue's name in a history; each node's in the order in which it applied them.
+  private var entries: [String: [AppliedEntry]] = [:]
+
+  init(_ traces: ReplicaTraces) {
+    for (node, bytes) in traces.files {
+      var reader = TraceReader(node: node)
+      for line in bytes.split(separator: UInt8(ascii: "\n")) {
+        if let (queue, entry) = reader.read(line) { entries[queue, default: []].append(entry) }
+      }
+      gap = gap ?? reader.gapAtEnd.map { "the trace of \(node) \($0)" }
+    }
+  }
+
+  var isEmpty: Bool { entries.isEmpty }
+
+  /// One list for each Raft log of a queue. A queue that is deleted and declared again starts
+  /// another log, with a new first entry.
+  func logs(of queue: String) -> [[AppliedEntry]] {
+    let all = entries[queue] ?? []
+    let starts: [Int] = all.filter { $0.index == 1 }.map(\.unixMilliseconds).sorted().uniqued()
+    guard starts.count > 1 else { return [all] }
+    var logs = starts.map { _ in [AppliedEntry]() }
+    for entry in all { logs[starts.lastIndex { $0 <= entry.unixMilliseconds } ?? 0].append(entry) }
+    return logs
+  }
+}
+
+/// Reads the lines of one node's trace, which has a section for each boot.
+private struct TraceReader {
+  private enum Position {
+    case beforeSection, inSection, atEnd
+    /// A kill can cut the last line of a section short.
+    case afterMalformedLine
+  }
+
+  private let node: NodeID
+  private var position = Position.beforeSection
+  private var nextNumber = 0
+  private var queues: [String] = []
+  private var gap: String?
+
+  init(node: NodeID) { self.node = node }
+
+  var gapAtEnd: String? {
+    gap ?? (position == .atEnd ? nil : position == .beforeSection ? "is missing" : "has no end")
+  }
+
+  /// Returns the entry that the line records, if any.
+  mutating func read(_ line: ArraySlice<UInt8>) -> (queue: String, entry: AppliedEntry)? {
+    let fields = line.split(separator: UInt8(ascii: "\t"), omittingEmptySubsequences: false)
+    guard let number = fields[0].number else {
+      readMarker(line.text)
+      return nil
+    }
+    if position != .inSection || number != nextNumber {
+      // A line may also be cut within its number.
+      guard position == .inSection, fields.count == 1 else { return note(gap: "has a gap") }
+    }
+    nextNumber += 1
+    if let entry = AppliedEntry(fields.dropFirst(), on: node), let queue = fields[2].number,
+      queue < queues.count
+    {
+      return (queues[queue], entry)
+    }
+    switch fields.dropFirst().first?.text {
+    case "queue" where fields.count == 5:
+      queues.append(QualifiedName.of(fields[4].text, in: fields[3].text))
+    case "end": position = .atEnd
+    case "gap": return note(gap: "lacks an entry that could not be decoded")
+    default: position = .afterMalformedLine
+    }
+    return nil
+  }
+
+  private mutating func readMarker(_ text: String) {
+    switch text {
+    case "stoat-trace\t1":
+      position = .inSection
+      nextNumber = 0
+      queues = []
+    case "down" where position != .beforeSection: position = .atEnd
+    case "full": _ = note(gap: "reached its limit of \(ReplicaTraces.maxBytes >> 20) MiB")
+    default: _ = note(gap: "has a line in an unknown format")
+    }
+  }
+
+  private mutating func note(gap reason: String) -> (queue: String, entry: AppliedEntry)? {
+    gap = gap ?? reason
+    return nil
+  }
+}

@@ -1,0 +1,75 @@
+import Operations
+
+/// One application of a Raft entry by one replica: a line of a trace.
+struct AppliedEntry: Sendable {
+  /// What the command does with a message.
+  enum Action: String, Sendable {
+    case enqueue, requeue, other
+    /// An enqueue whose sequence number is not its publisher's next.
+    case ignored
+  }
+
+  let node: NodeID
+  let action: Action
+  let index: Int
+  let term: Int
+  /// When the leader appended it, by the leader's clock.
+  let unixMilliseconds: Int
+  let commandDigest: UInt32
+  /// Of the state before the command; 0 if it is unknown.
+  let stateDigest: UInt32
+  /// The indexes of the messages that the previous entry removed from their consumers.
+  let removed: [Int]
+  /// The ID of the message, or the text of another command.
+  let subject: ArraySlice<UInt8>
+
+  /// `fields` are those of a line after its number. Nil if they are malformed.
+  init?(_ fields: ArraySlice<ArraySlice<UInt8>>, on node: NodeID) {
+    let first = fields.startIndex
+    guard fields.count == 9, let action = Action(rawValue: fields[first].text),
+      let index = fields[first + 2].number, let term = fields[first + 3].number,
+      let time = fields[first + 4].number, let command = fields[first + 5].number,
+      let state = fields[first + 6].number
+    else { return nil }
+    self.node = node
+    self.action = action
+    self.index = index
+    self.term = term
+    unixMilliseconds = time
+    commandDigest = UInt32(truncatingIfNeeded: command)
+    stateDigest = UInt32(truncatingIfNeeded: state)
+    removed = fields[first + 7].split(separator: UInt8(ascii: ",")).compactMap(\.number)
+    subject = fields[first + 8]
+  }
+
+  /// Nil for another command, and for a message that Stoat's clients did not publish.
+  var message: MessageID? {
+    action == .other ? nil : UInt64(subject.text).map(MessageID.init(rawValue:))
+  }
+
+  func hasSameCommand(as other: AppliedEntry) -> Bool {
+    term == other.term && commandDigest == other.commandDigest
+  }
+
+  /// The command, for a witness.
+  var command: String {
+    if action == .other { return subject.text }
+    let name = message.map { "message \($0)" } ?? "a message"
+    return "the \(action == .requeue ? "requeue" : "enqueue") of \(name)"
+  }
+}
+
+extension ArraySlice<UInt8> {
+  var text: String { String(decoding: self, as: UTF8.self) }
+
+  /// The value of up to 18 decimal digits.
+  var number: Int? {
+    guard (1...18).contains(count) else { return nil }
+    var value = 0
+    for byte in self {
+      guard byte >= UInt8(ascii: "0"), byte <= UInt8(ascii: "9") else { return nil }
+      value = value * 10 + Int(byte - UInt8(ascii: "0"))
+    }
+    return value
+  }
+}

@@ -1,0 +1,102 @@
+import Environment
+package import Harness
+package import Operations
+
+/// Says what the replicas of a quorum queue did with a message that no client received.
+package struct LossLocator {
+  /// Where a message went, by the traces.
+  package enum Location: Hashable, Sendable {
+    case neverApplied
+    /// Every replica took it for a duplicate, or missed an earlier message of its publisher.
+    case ignored(index: Int)
+    /// The other replicas applied something else at that index.
+    case partlyApplied(index: Int, by: [NodeID], others: [NodeID], command: String)
+    case removed(index: Int, by: [NodeID], command: String)
+    /// No command took it from a consumer. A purge, a limit or an automatic ack leaves no trace.
+    case enqueued(index: Int)
+  }
+
+  private let applied: AppliedEntries
+
+  package init(_ traces: ReplicaTraces) { applied = AppliedEntries(traces) }
+
+  /// In the order of `messages`; nil where a gap in the traces leaves it open.
+  package func locate(_ messages: [MessageID], in queue: String) -> [Location?] {
+    let entries = applied.logs(of: queue).last ?? []
+    let wanted = Set(messages)
+    let enqueues = Dictionary(grouping: entries.filter { $0.message.map(wanted.contains) == true })
+    {
+      $0.message
+    }
+    let byIndex = Dictionary(grouping: entries.indices) { entries[$0].index }
+    var removals: [Int: [AppliedEntry]] = [:]
+    for entry in entries {
+      for index in entry.removed { removals[index, default: []].append(entry) }
+    }
+    func applications(of index: Int) -> [AppliedEntry] {
+      (byIndex[index] ?? []).map { entries[$0] }
+    }
+    return messages.map { message in
+      let attempts = enqueues[message] ?? []
+      let accepted = attempts.filter { $0.action != .ignored }
+      guard let last = accepted.max(by: { $0.index < $1.index }) else {
+        if applied.gap != nil || entries.isEmpty { return nil }
+        return attempts.first.map { .ignored(index: $0.index) } ?? .neverApplied
+      }
+      let all = applications(of: last.index)
+      let others = all.filter { !$0.hasSameCommand(as: last) || $0.action == .ignored }
+      if let other = others.first {
+        return .partlyApplied(
+          index: last.index, by: accepted.filter { $0.index == last.index }.nodes,
+          others: others.nodes,
+          command: other.hasSameCommand(as: last) ? "it as a duplicate" : other.command)
+      }
+      guard let index = removals[last.index]?.map(\.index).min() else {
+        return applied.gap == nil ? .enqueued(index: last.index) : nil
+      }
+      let nodes = (removals[last.index] ?? []).filter { $0.index == index }.nodes
+      let command = applications(of: index - 1).first { $0.node == nodes[0] }?.command
+      return .removed(index: index - 1, by: nodes, command: command ?? "")
+    }
+  }
+
+  /// Adds the location of each lost message of a quorum queue to its witness.
+  package func explain(_ report: inout CheckerReport, of queues: [QueueDescription]) {
+    for (place, finding) in report.findings.enumerated()
+    where finding.guarantee == .atLeastOnce && !finding.witnesses.isEmpty {
+      guard let queue = queues.first(where: { $0.id == finding.queue }),
+        Guarantee.stateMachineSafety.applies(to: queue)
+      else { continue }
+      let named = finding.witnesses.indices.filter { finding.witnesses[$0].message != nil }
+      let locations = locate(finding.witnesses.compactMap(\.message), in: queue.name)
+      for case (let witness, let location?) in zip(named, locations) {
+        report.findings[place].witnesses[witness].statement += WitnessText("; " + location.clause)
+      }
+    }
+  }
+}
+
+extension LossLocator.Location {
+  fileprivate var clause: String {
+    switch self {
+    case .neverApplied: "no replica applied it"
+    case .ignored(let index):
+      "the replicas ignored it at Raft index \(index), as a duplicate or out of sequence"
+    case .partlyApplied(let index, let nodes, let others, let command):
+      "only \(nodes.list) enqueued it, at Raft index \(index), where \(others.list) applied "
+        + command
+    case .removed(let index, let nodes, let command):
+      "\(nodes.list) removed it at Raft index \(index) with \(command)"
+    case .enqueued(let index):
+      "the replicas enqueued it at Raft index \(index), and no consumer's command removed it"
+    }
+  }
+}
+
+extension [AppliedEntry] {
+  fileprivate var nodes: [NodeID] { Set(map(\.node)).sorted() }
+}
+
+extension [NodeID] {
+  fileprivate var list: String { map(\.description).joined(separator: ", ") }
+}

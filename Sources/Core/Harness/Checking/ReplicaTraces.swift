@@ -1,0 +1,30 @@
+package import Operations
+
+/// The trace files of a run, in the format of docs/reference.md.
+package struct ReplicaTraces: Hashable, Sendable {
+  /// The limit at which a node stops recording.
+  package static let maxBytes = 64 << 20
+  /// The line that the controller adds for a node that is down, whose last entries may be missing.
+  package static let downMarker = "\ndown\n"
+
+  /// Empty for a node whose file is missing.
+  package var files: [(node: NodeID, bytes: [UInt8])] {
+    zip(nodes, contents).map { ($0, $1) }
+  }
+  private let nodes: [NodeID]
+  private let contents: [[UInt8]]
+
+  package init(of nodes: [NodeID], reading read: (NodeID) throws -> [UInt8]) rethrows {
+    self.nodes = nodes
+    contents = try nodes.map(read)
+  }
+}
+
+extension MeasureKey {
+  /// The Raft indexes that were applied more than once, by any replicas.
+  package static let comparedEntries = MeasureKey.other("compared-entries")
+  /// The first Raft index at which replicas applied different commands.
+  package static let firstDifferentCommand = MeasureKey.other("first-different-command")
+  /// The first Raft index whose command left replicas in different states.
+  package static let firstDifferentState = MeasureKey.other("first-different-state")
+}

@@ -1,0 +1,40 @@
+import Hosts
+import Program
+import Store
+import TestSupport
+import Testing
+
+/// `--trace` without a cluster. In the stored run, the replicas of 3.13.7 diverge and lose messages.
+@Suite struct StoredTraceTests {
+  private let scratch: ScratchDirectory
+
+  init() throws { scratch = try ScratchDirectory() }
+
+  /// The output in one line.
+  private func stoat(_ line: String, exits code: Int32) async throws -> String {
+    let words = line.split(separator: " ").map(String.init)
+    let result = try await StoatProgram.run(words, in: scratch.path, timeout: .seconds(120))
+    let text = result.output + result.errors
+    #expect(result.ending == .exited(code), "\(line): \(text)")
+    return text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+  }
+
+  @Test func theFirstFormatIsCheckedAgain() async throws {
+    let fixture = ProjectFiles.root + "/Tests/Fixtures/traces-1.tar.gz"
+    let unpack = Command("/bin/tar", ["xf", fixture, "-C", scratch.path])
+    try #require(try await LocalHost().run(unpack, timeout: .seconds(60)).succeeded)
+    let check = "check traced --checker replica-traces"
+    #expect(try await stoat(check, exits: 1).contains("first-different-state 342"))
+    #expect(
+      try await stoat("check traced --checker ledger", exits: 1).contains("at Raft index 719"))
+
+    // The spec says that the run was traced.
+    try await LocalHost().remove(scratch.file("traced/traces"))
+    #expect(try await stoat(check, exits: 2).contains("the trace of n1 is missing"))
+  }
+
+  @Test(arguments: ["--system embedded", "--system simulated", "--attach amqp://127.0.0.1:1"])
+  func otherSystemsRefuseIt(system: String) async throws {
+    #expect(try await stoat("compare --trace --dry-run " + system, exits: 64).contains("--trace"))
+  }
+}
