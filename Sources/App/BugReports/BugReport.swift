@@ -8,7 +8,9 @@ import Judging
 import Operations
 import Program
 import Report
+import Sessions
 import Store
+import SystemControl
 import Systems
 
 /// A failure as RabbitMQ's maintainers ask for it, with a reproduction that does not need Stoat.
@@ -47,7 +49,10 @@ package struct BugReport: Sendable {
       guard !run.identity.isOwnBroker else { throw ScriptRefusal("the broker is not RabbitMQ") }
       if failure.isDocumented { throw ScriptRefusal("RabbitMQ documents this loss; it is no bug") }
       return try PikaScript(
-        Self.title(of: symptom, after: steps), of: plan, steps: steps, symptom: symptom,
+        Self.title(of: symptom, after: steps), of: plan, checking: failure.queues, steps: steps,
+        symptom: symptom,
+        defaults: .suiting(
+          SystemDescription(name: "rabbitmq", version: run.identity.systemVersion, settings: [])),
         enablesKhepri: run.metadataStore == .khepri && release.defaultStore != .khepri)
     }
     trial = (try? script.get()).map {
@@ -111,7 +116,9 @@ package struct BugReport: Sendable {
         failure.evidence.directory, failure.run.identity.directory, runner?.scratch,
         failure.evidence.result.clusterDirectory, runner?.installation.erlangRoot,
       ]
-    return Redaction(hiding: known.compactMap(\.self).filter { !$0.hasBytePrefix("/usr/") })
+    let directories =
+      (known.compactMap(\.self) + logs.compactMap(\.text).compactMap(Redaction.runDirectory))
+    return Redaction(hiding: directories.filter { !$0.hasBytePrefix("/usr/") })
   }
 
   private static func logs(

@@ -21,6 +21,12 @@ struct Redaction {
       .sorted { $0.count > $1.count }
   }
 
+  /// Where the run was when a node wrote this log. It may have been moved or linked since.
+  static func runDirectory(inLog log: String) -> String? {
+    let line = log.textLines.first { strstr($0, "home dir") != nil }
+    return line?.firstMatch(of: #/home dir +: (/.*)/nodes/n\d+/config/#).map { String($0.1) }
+  }
+
   func apply(to text: String) -> [UInt8] {
     let lines = text.fields(separatedBy: "\n", omittingEmpty: false).map(apply(toLine:))
     var bytes = Array(lines.joined(separator: "\n").utf8)

@@ -76,13 +76,12 @@ struct ReportPage {
       return "Declare \(Readable.list(queues.map(ScriptClients.name))) on \(group.leader)"
         + (arguments.isEmpty ? "." : ", with \(Readable.list(arguments.uniqued())).")
     }
-    let load = "Publish with confirms and consume with manual acks, on every node."
     let faults = report.steps.map { step in
       "At \(Readable.duration(step.began)): \(step.instruction)."
     }
     let tick = Readable.setting(run.cluster.netTick)
     return [
-      .list(texts: setup + [load] + faults),
+      .list(texts: setup + WorkloadSteps(plan).sentences + faults),
       .text(faults.isEmpty ? nil : "These times are from a run with a net tick time of \(tick)."),
     ]
   }
@@ -142,6 +141,9 @@ struct ReportPage {
       .text("Stoat \(stoatVersion), a test harness for message brokers, found it in this run:"),
       .code([report.command]), .list(texts: needsExplanation ? failure.explanation : []),
     ]
+    let related = failure.relatedReports
+    blocks.append(
+      .text(related.isEmpty ? nil : "Possibly related: " + Readable.list(related) + "."))
     if let result = report.shrinking {
       let isShared = failure.plan.groups.count > result.draft.groups.count
       blocks += [

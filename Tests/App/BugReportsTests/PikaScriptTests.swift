@@ -3,6 +3,8 @@ import Harness
 import Operations
 import Planning
 import Scenarios
+import Sessions
+import SystemControl
 import Testing
 
 @testable import BugReports
@@ -12,9 +14,11 @@ import Testing
   private static let (n1, n2, n3) = (NodeID(1), NodeID(2), NodeID(3))
 
   private func script(
-    _ faults: [(second: Int, Fault, [NodeID])], settings: String = "", symptom: Symptom.Kind = .loss
+    _ faults: [(second: Int, Fault, [NodeID])], settings: String = "",
+    symptom: Symptom.Kind = .loss,
+    types: String = "quorum", version: String = "3.13.7"
   ) throws -> PikaScript {
-    let yaml = "name: a\nsummary: A.\nnet-tick: 4s\ngroups: [{types: [quorum]}]\nsteps: []\n"
+    let yaml = "name: a\nsummary: A.\nnet-tick: 4s\ngroups: [{types: [\(types)]}]\nsteps: []\n"
     let plan = try ScenarioDraft(yaml: yaml + settings, file: "a.yaml").plan(seed: 1)
     let steps = faults.enumerated().map { index, step in
       InjectedFault(
@@ -22,7 +26,10 @@ import Testing
         ended: .seconds(step.second + 1))
     }
     return try PikaScript(
-      "A bug", of: plan, steps: steps, symptom: Symptom(symptom, of: .quorum), enablesKhepri: false)
+      "A bug", of: plan, checking: plan.queues.filter { $0.kind == .quorum }, steps: steps,
+      symptom: Symptom(symptom, of: .quorum),
+      defaults: .suiting(SystemDescription(name: "rabbitmq", version: version, settings: [])),
+      enablesKhepri: false)
   }
 
   private func lines(of script: PikaScript, without omitted: Ingredient? = nil) -> [String] {
@@ -106,7 +113,40 @@ import Testing
   @Test func aQueueMustBeEmptyBeforeMessagesCountAsLost() throws {
     let last = try lines(of: script([])).suffix(3)
     #expect(last.first?.hasPrefix(#"assert not find_stuck_messages(["quorum1"], "n1")"#) == true)
-    #expect(last.contains("bug = find_lost_messages()"))
+    #expect(last.contains(#"bug = find_lost_messages(["quorum1"])"#))
+  }
+
+  @Test(arguments: [Symptom.Kind.loss, .stall, .stuckMessages])
+  func onlyTheFindingsQueuesAreChecked(symptom: Symptom.Kind) throws {
+    let script = try script([], symptom: symptom, types: "mirrored, quorum")
+    let checks = lines(of: script).filter { $0.contains("find_") }
+    #expect(!checks.isEmpty && checks.allSatisfy { $0.contains(#"(["quorum2"]"#) })
+    #expect(script.text(controlling: nil).contains(#"queue_declare("mirrored1""#))
+  }
+
+  /// With RabbitMQ 4's default limit, requeued messages would be dropped and count as lost.
+  @Test(arguments: [("3.13.7", false), ("4.2.5", true)])
+  func aQueueHasTheDeliveryLimitOfTheRun(version: String, hasLimit: Bool) throws {
+    let text = try script([], version: version).text(controlling: nil)
+    #expect(text.contains(#""x-delivery-limit": 1000000000"#) == hasLimit)
+  }
+
+  @Test func theStepsDescribeTheClients() throws {
+    let yaml = """
+      name: a
+      summary: A.
+      steps: []
+      groups:
+        - types: [quorum]
+          workload:
+            name: queue
+            set: {payload-min-bytes: 7000, payload-max-bytes: 7000, prefetch: 3, hold: 250ms}
+      """
+    let sentences = try WorkloadSteps(ScenarioDraft(yaml: yaml, file: "a.yaml").plan(seed: 1))
+      .sentences
+    #expect(sentences.count == 2 && sentences.allSatisfy { $0.contains("quorum1") })
+    #expect(sentences.contains { $0.contains("of 7000 bytes") })
+    #expect(sentences.contains { $0.contains("prefetch of 3") && $0.contains("after 250") })
   }
 
   @Test func aQueueArgumentStaysText() throws {

@@ -17,6 +17,13 @@ import Testing
     #expect(String(decoding: bytes, as: UTF8.self) == expected)
   }
 
+  @Test func aLogNamesTheDirectoryOfItsRun() {
+    let log =
+      "[info] <0.2.0>  node : r1@n1\n[info] <0.2.0>  home dir   : /srv/my runs/a/nodes/n1/config"
+    #expect(Redaction.runDirectory(inLog: log) == "/srv/my runs/a")
+    #expect(Redaction.runDirectory(inLog: "home dir : /run/cluster") == nil)
+  }
+
   @Test(arguments: [
     "queue 'a' in vhost '/': rabbit_fifo:apply/3 (src/rabbit_fifo.erl)\n\n",
     "https://github.com/rabbitmq/ra/pull/508 and /usr/lib/rabbitmq/bin",

@@ -2,6 +2,7 @@ import Harness
 import Operations
 import Planning
 import Scenarios
+import Sessions
 import Testing
 
 @testable import BugReports
@@ -36,9 +37,10 @@ import Testing
     let kill = InjectedFault(
       id: FaultID(0), fault: .kill(.random), nodes: [NodeID(2)], began: .seconds(1),
       ended: .seconds(2))
+    let plan = try ScenarioDraft(yaml: yaml, file: "a.yaml").plan(seed: 1)
     let pika = try PikaScript(
-      "A bug", of: ScenarioDraft(yaml: yaml, file: "a.yaml").plan(seed: 1), steps: [kill],
-      symptom: Symptom(.loss, of: .quorum), enablesKhepri: false)
+      "A bug", of: plan, checking: plan.queues, steps: [kill],
+      symptom: Symptom(.loss, of: .quorum), defaults: .planOnly, enablesKhepri: false)
     var trial = StandaloneTrial(pika, nodes: 3, settings: [.conf(ConfSetting("net_ticktime", "5"))])
     await trial.perform(with: Outcomes(script: script, control: control)) { _ in }
     return trial

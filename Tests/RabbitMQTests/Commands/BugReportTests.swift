@@ -39,6 +39,13 @@ import Testing
     #expect(!texts.contains { $0.contains(scratch.path) })
     #expect(!texts[1...2].contains { $0.lowercased().contains("stoat") })
 
+    let elsewhere = try await LocalHost().run(
+      Command(
+        scratch.file("bug/run.sh"), [],
+        environment: ["PATH": "/usr/sbin:/usr/bin:/bin", "RABBITMQ_SBIN": "path/to/rabbitmq/sbin"]),
+      timeout: .seconds(60))
+    #expect(elsewhere.ending == .exited(2) && elsewhere.errors.contains("no rabbitmq-server"))
+
     // Somebody else's run must not add lines to rabbitmq.conf.
     let edited = #"""
       "cluster": {"configuration": {"rabbitmq_conf": {"heartbeat": "5\nlog.dir = elsewhere"},

@@ -14,13 +14,18 @@ nodes=(n1 n2 n3)
 
 if [[ $$ != 1 || ${1:-} != --inside ]]; then
   trap 'exit 2' ERR
+  # The nodes start in another directory, and must not fall back to a server on the PATH.
+  sbin=$(realpath -m "${RABBITMQ_SBIN:-/usr/lib/rabbitmq/bin}")
+  if [[ ! -x $sbin/rabbitmq-server ]]; then
+    echo "run.sh: there is no rabbitmq-server in $sbin; set RABBITMQ_SBIN" >&2 && exit 2
+  fi
   OUT=${OUT:-$(mktemp -d)}
   mkdir -p "$OUT"
   OUT=$(realpath "$OUT")
   mkdir "$OUT/log" "$OUT/data"
   cp "$(dirname "$0")"/{rabbitmq.conf,advanced.config,enabled_plugins} "$OUT"
   cp "${SCRIPT:-$(dirname "$0")/reproduce.py}" "$OUT/reproduce.py"
-  export OUT PATH=${RABBITMQ_SBIN:-/usr/lib/rabbitmq/bin}:$PATH:/usr/sbin:/sbin
+  export OUT PATH=$sbin:$PATH:/usr/sbin:/sbin
   namespaces=(--net --pid --fork --kill-child --mount-proc)
   ((EUID == 0)) || namespaces+=(--map-root-user)
   status=0
@@ -33,7 +38,7 @@ fi
 
 shift
 trap 'exit 2' INT TERM
-for program in rabbitmq-server erl nft ip nsenter; do
+for program in erl nft ip nsenter; do
   command -v "$program" >/dev/null || { echo "run.sh: $program is not on the PATH" && exit 2; }
 done
 python=$(command -v "${PYTHON:-python3}")

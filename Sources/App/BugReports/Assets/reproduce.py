@@ -50,7 +50,7 @@ def await_publishes(count: int, at_most: float) -> None:
 
 def start(work: Callable[..., None], queue: str, node: str, name: str = "", **options: Any) -> None:
     """Runs a client on its own connection. It reconnects after any error."""
-    name = name or f"client {next(numbers)} ({work.__name__} {queue}, {node})"
+    name = name or f"{queue}: client {next(numbers)} ({work.__name__}, {node})"
     progress[name] = 0  # if find_stalled_clients
 
     def run() -> None:
@@ -149,21 +149,24 @@ def move_leader(queue: str, node: str) -> None:
     raise TimeoutError(f"{node} does not lead {queue}")
 
 
-def find_lost_messages() -> str:
+def find_lost_messages(queues: list[str]) -> str:
     stopping.set()
-    within(30, lambda: confirmed <= received)
-    last = {body.split(b" message ")[0]: body for body in sent if body in confirmed}
-    assert received >= set(last.values()), "the consumers did not reach the end of the queue"
-    lost = len(confirmed - received)
-    return f"no consumer got {lost} of {len(confirmed)} confirmed messages" if lost else ""
+    ours = [body for body in sent if body.split(b":")[0].decode() in queues]
+    within(30, lambda: confirmed.intersection(ours) <= received)
+    owed = [body for body in ours if body in confirmed]
+    last = {body.split(b" message ")[0]: body for body in owed}
+    assert owed and received >= set(last.values()), "the consumers did not reach the end of the queue"
+    lost = len(set(owed) - received)
+    return f"no consumer got {lost} of {len(owed)} confirmed messages" if lost else ""
 
 
-def find_stalled_clients(seconds: float) -> str:
+def find_stalled_clients(queues: list[str], seconds: float) -> str:
     """A stalled consumer may still get what its prefetch allows, so this looks three times."""
+    names = [name for name in progress if name.split(":")[0] in queues]
     for _ in range(3):
         since = time.time() + 4
-        if not within(seconds, lambda: min(progress.values()) > since):  # noqa: B023
-            stalled = [name for name in progress if progress[name] <= since]
+        if not within(seconds, lambda: min(progress[name] for name in names) > since):  # noqa: B023
+            stalled = [name for name in names if progress[name] <= since]
             return f"no confirm or delivery for {seconds - 4} s: {', '.join(stalled)}"
     return ""
 

@@ -4,6 +4,7 @@ import Exploration
 import Features
 import Harness
 import Operations
+import Sessions
 
 /// Why a run cannot be written as a script, as a clause.
 struct ScriptRefusal: Error, Hashable {
@@ -25,13 +26,14 @@ struct PikaScript: Sendable {
   /// What the run's clients did and the script's do not.
   let omissions: [String]
 
+  /// All queues of the plan get their clients, but only `queues` can show the symptom.
   init(
-    _ title: String, of plan: TestPlan, steps: [InjectedFault], symptom: Symptom,
-    enablesKhepri: Bool
+    _ title: String, of plan: TestPlan, checking queues: [QueuePlan], steps: [InjectedFault],
+    symptom: Symptom, defaults: QueueDefaults, enablesKhepri: Bool
   ) throws(ScriptRefusal) {
     let gone = steps.filter(\.fault.kind.isPermanent).flatMap(\.nodes)
     let nodes = plan.nodes.filter { !gone.contains($0) }
-    let clients = try ScriptClients(plan, on: nodes)
+    let clients = try ScriptClients(plan, on: nodes, defaults: defaults)
     let faults = try ScriptFaults(steps, of: plan, rate: clients.rate)
     (self.title, self.steps, omissions) = (title, steps, clients.omissions)
     let harmful = steps.reversed().filter { !$0.fault.kind.isRestoring }
@@ -54,14 +56,16 @@ struct PikaScript: Sendable {
       statements += ScriptFaults.traffic(of: tail, rate: clients.rate)
     }
     // A further consumer can end the very stall that leaves messages stuck.
-    if symptom.kind == .loss || (symptom.kind == .stuckMessages && !clients.consumeEverywhere) {
-      statements += clients.drain
+    if symptom.kind == .loss
+      || (symptom.kind == .stuckMessages && !clients.consume(fromAll: queues))
+    {
+      statements += clients.drain(queues)
     }
-    if symptom.kind == .loss, plan.queues.contains(where: { !$0.kind.isLog }) {
-      let stuck = Self.stuckMessages(in: plan, asking: nodes[0])
+    if symptom.kind == .loss, queues.contains(where: { !$0.kind.isLog }) {
+      let stuck = Self.stuckMessages(in: queues, asking: nodes[0])
       statements.append(Statement("assert not \(stuck), \"messages are stuck, which is no loss\""))
     }
-    let check = try Self.check(for: symptom, of: plan, on: nodes, clients: clients, load: rest)
+    let check = try Self.check(for: symptom, of: queues, on: nodes, clients: clients, load: rest)
     statements.append(
       Statement(
         "bug = \(check)",
@@ -69,18 +73,20 @@ struct PikaScript: Sendable {
   }
 
   private static func check(
-    for symptom: Symptom, of plan: TestPlan, on nodes: [NodeID], clients: ScriptClients,
+    for symptom: Symptom, of queues: [QueuePlan], on nodes: [NodeID], clients: ScriptClients,
     load: Duration
   ) throws(ScriptRefusal) -> String {
+    let names = Python.list(queues.map(ScriptClients.name))
     switch symptom.kind {
     case .loss:
-      if let key = plan.queues.lazy.compactMap(droppingKey).first {
+      if let key = queues.lazy.compactMap(droppingKey).first {
         throw ScriptRefusal("a script cannot tell a loss from what a queue drops by its \(key)")
       }
-      return "find_lost_messages()"
+      return "find_lost_messages(\(names))"
     case .stall:
-      return "find_stalled_clients(\(Python.seconds(.seconds(39) + clients.longestPause * 2)))"
-    case .stuckMessages: return stuckMessages(in: plan, asking: nodes[0])
+      let seconds = Python.seconds(.seconds(39) + clients.longestPause * 2)
+      return "find_stalled_clients(\(names), \(seconds))"
+    case .stuckMessages: return stuckMessages(in: queues, asking: nodes[0])
     case .partition: return "find_partition(\(Python.list(nodes)))"
     case .crash(let crash):
       guard let mark = crash.mark else { throw ScriptRefusal("the crash report names no function") }
@@ -97,8 +103,8 @@ struct PikaScript: Sendable {
     }
   }
 
-  private static func stuckMessages(in plan: TestPlan, asking node: NodeID) -> String {
-    let names = plan.queues.filter { !$0.kind.isLog }.map(ScriptClients.name)
+  private static func stuckMessages(in queues: [QueuePlan], asking node: NodeID) -> String {
+    let names = queues.filter { !$0.kind.isLog }.map(ScriptClients.name)
     return "find_stuck_messages(\(Python.list(names)), \"\(node)\")"
   }
 

@@ -29,6 +29,7 @@ struct ScriptClients {
 
   private let plan: TestPlan
   private let nodes: [NodeID]
+  private let defaults: QueueDefaults
   private var clients: [Client] = []
   /// Messages per second, over all publishers.
   private(set) var rate = 0.0
@@ -38,8 +39,9 @@ struct ScriptClients {
   private(set) var omissions: [String] = []
 
   /// Only `nodes` get clients.
-  init(_ plan: TestPlan, on nodes: [NodeID]) throws(ScriptRefusal) {
+  init(_ plan: TestPlan, on nodes: [NodeID], defaults: QueueDefaults) throws(ScriptRefusal) {
     (self.plan, self.nodes) = (plan, nodes)
+    self.defaults = defaults
     guard plan.application == nil, let planned = plan.clients else {
       throw ScriptRefusal("the run's clients are your own programs or workload")
     }
@@ -144,7 +146,7 @@ struct ScriptClients {
 
   private func arguments(of queue: QueuePlan) -> FieldTable {
     let target = queue.options.deadLetters.map { Self.name(of: self.queue($0)) }
-    return QueueDeclaration(queue, deadLetters: target).arguments
+    return QueueDeclaration(queue, deadLetters: target, defaults: defaults).arguments
   }
 
   /// The ingredients of the queues and clients that a control could leave out.
@@ -211,16 +213,16 @@ struct ScriptClients {
     }
   }
 
-  /// Whether every queue has a consumer.
-  var consumeEverywhere: Bool {
-    plan.queues.allSatisfy { queue in
+  /// Whether each of these queues has a consumer.
+  func consume(fromAll queues: [QueuePlan]) -> Bool {
+    queues.allSatisfy { queue in
       clients.contains { $0.queue == queue.id && !["publish", "churn"].contains($0.call.work) }
     }
   }
 
   /// Further consumers that take at once whatever the queues and their replicas still have.
-  var drain: [Statement] {
-    plan.queues.grouped(by: offset).map { alike in
+  func drain(_ queues: [QueuePlan]) -> [Statement] {
+    queues.grouped(by: offset).map { alike in
       let call = Call(work: "consume", options: ["prefetch=1000", "hold=0"] + offset(of: alike[0]))
       var statement = Statement()
       statement.lines = loop(call, alike.map(\.id), nodes)
@@ -230,7 +232,7 @@ struct ScriptClients {
 
   private func loop(_ call: Call, _ queues: [QueueID], _ nodes: [NodeID]) -> [String] {
     let names = Python.list(queues.map { Self.name(of: queue($0)) })
-    let name = call.sharesName ? ["name=f\"the consumers of {queue}\""] : []
+    let name = call.sharesName ? ["name=f\"{queue}: the consumers\""] : []
     let arguments = ([call.work, "queue", "node"] + name + call.options).joined(separator: ", ")
     return [
       "for queue, node in itertools.product(\(names), \(Python.list(nodes))):",

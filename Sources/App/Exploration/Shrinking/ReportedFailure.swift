@@ -34,14 +34,27 @@ package struct ReportedFailure: Sendable {
   package var isDocumented: Bool { target.isDocumented }
   /// The other guarantees that the same queues violated.
   package var otherGuarantees: [String] { finding?.others ?? [] }
-  /// What happened and whether it is known, as sentences.
+  /// The queues that it is about; all of them for a failure of the cluster.
+  package var queues: [QueuePlan] {
+    let named = plan.queues.filter { finding?.queues.contains($0.name) == true }
+    let candidates = named.isEmpty ? plan.queues : named
+    return candidates.filter { $0.kind == signature.queueType ?? $0.kind }
+  }
+  /// The upstream issues and fixes of the known bugs that it matches, such as `rabbitmq/ra#508`.
+  package var relatedReports: [String] {
+    (finding?.known?.bugs ?? []).flatMap(\.links).uniqued().map { link in
+      let path = Array(link.fields(separatedBy: "/").suffix(4))
+      return "\(path[0])/\(path[1])\(path[2] == "commit" ? "@" : "#")\(path[3])"
+    }
+  }
+  /// What happened, as sentences.
   package var explanation: [String] {
     guard let finding else { return [] }
     // A finding describes only the most serious of the guarantees that its queues violated.
     guard finding.signature.guarantee != signature.guarantee,
       let witness = evidence.violations(of: target).first?.witnesses.first
-    else { return finding.explanation }
-    return ["\(witness.text)"] + finding.explanation
+    else { return finding.account }
+    return ["\(witness.text)"] + finding.account
   }
   package var logExcerpt: [String] { LogExcerpt(of: evidence, about: finding).lines }
 
