@@ -4,7 +4,7 @@ import Store
 import TestSupport
 import Testing
 
-/// `--trace` without a cluster. In the stored run, the replicas of 3.13.7 diverge and lose messages.
+/// `--trace` without a cluster. The stored run has diverged replicas and lost messages.
 @Suite struct StoredTraceTests {
   private let scratch: ScratchDirectory
 
@@ -29,7 +29,7 @@ import Testing
       try await stoat("check traced --checker ledger", exits: 1).contains("at Raft index 719"))
 
     // The spec says that the run was traced.
-    try await LocalHost().remove(scratch.file("traced/traces"))
+    LocalHost().remove(scratch.file("traced/traces"))
     #expect(try await stoat(check, exits: 2).contains("the trace of n1 is missing"))
   }
 

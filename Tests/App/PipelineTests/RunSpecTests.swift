@@ -55,12 +55,14 @@ import Workloads
       sshConfig: "ssh.conf", acceptsNewHostKeys: true)
     (system.client, system.cuts, system.netOctet) = (.rabbitMQC, .nft, 7)
     (system.keepsData, system.keepsRemoteFiles, system.usesKhepri) = (true, true, true)
+    system.tracesReplicas = true
     (system.version, system.home, system.upgradeTo) = ("4.0.5", "/opt/rabbitmq", "4.3.6")
     (system.plantedBugs, system.diskLoser) = (["M1", "M4"], NodeID(3))
     system.addresses = [try AttachedAddress(parsing: "amqps://localhost:5999")]
     system.tls = TLSSettings(authorities: "ca", certificate: "crt", key: "key", serverName: "name")
     let spec = Self.spec(system)
     #expect(try Self.stored(spec.json.text(pretty: true)) == spec)
+    #expect(spec.json["version"] == 2)
     // A new property needs a key, or it is lost when a spec is stored.
     let keys = try JSONReader(system.json, path: "system").members().count
     let tlsKeys = Mirror(reflecting: system.tls).children.count
@@ -85,7 +87,7 @@ import Workloads
   }
 
   @Test(arguments: [
-    ("\"version\":1", "\"version\":2", "spec.version"),
+    ("\"version\":1", "\"version\":3", "spec.version"),
     ("stoat-spec", "stoat-results", "spec.format"),
     ("\"broker\":\"embedded\"", "\"broker\":\"kafka\"", "spec.system.broker"),
   ])
