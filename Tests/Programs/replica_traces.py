@@ -91,7 +91,9 @@ def main(stoat, version, directory):
 
     assert run("verify", "runs/latest").returncode == 0
     (latest / "traces/n2.tsv").unlink()
-    assert run("verify", "runs/latest").returncode == 1
+    result = run("verify", "runs/latest")
+    assert result.returncode == 65, result.stdout
+    assert "is held, but the plan and the history give unknown" in result.stdout, result.stdout
     print("ok:", witness)
 
 
