@@ -107,6 +107,7 @@ soak: test-build
 	scripts/soak/shrink
 	scripts/soak/bug-reports
 	scripts/soak/traces
+	scripts/soak/failpoints
 	scripts/soak/nightly
 	scripts/soak/slurm
 

@@ -396,7 +396,8 @@ let targets: [Target] = [
   module(
     .shell, "Sources/App/Exploration",
     [
-      "Environment", "Locks", "Digests", "CanonicalJSON", "Operations", "Features", "Harness",
+      "Environment", "Locks", "Digests", "CanonicalJSON", "Operations", "Features",
+      "HistoryFormats", "Harness",
       "Coverage", "Scenarios", "Workloads", "Hosts", "RemoteHosts", "Systems", "Clients",
       "Simulator", "Store", "Judging", "Report", "Capabilities", "Program", "Planning", "RunFiles",
       "Execution", "Evidence", "Requests", "Generation",

@@ -268,8 +268,8 @@ struct DropLog: Sendable {
     }
     if fault.name == "cut-clients" { wereClientsCut = true }
     let kind = FaultKind(rawValue: fault.name)
-    // Only classic and mirrored queues lose transient messages, and no fault kills their processes.
-    if kind?.has(.killsErlangProcess) == true { return }
+    // Only classic and mirrored queues lose transient messages.
+    if kind?.sparesClassicProcesses == true { return }
     if let kind, kind.mayStopQueues || kind.stopsNode || kind.startsNode {
       stops.append(Stop(at: at, nodes: fault.nodes, isPartition: false))
     } else if kind?.affectsOnlyClients != true, kind?.has(.administrative) != true {

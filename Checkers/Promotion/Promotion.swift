@@ -90,7 +90,7 @@ package struct Promotion: Checker {
     guard let kind = FaultKind(rawValue: fault.name) else {
       return trouble(fault.nodes, isOther: true)
     }
-    if kind.has(.killsErlangProcess) { return }
+    if kind.sparesClassicProcesses { return }
     if kind.affectsOnlyClients || (kind.isRestoring && !kind.has(.administrative)) { return }
     trouble(fault.nodes, isOther: !kind.interruptsNode)
   }

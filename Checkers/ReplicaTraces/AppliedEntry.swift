@@ -18,8 +18,10 @@ struct AppliedEntry: Sendable {
   let commandDigest: UInt32
   /// Of the state before the command; 0 if it is unknown.
   let stateDigest: UInt32
-  /// The indexes of the messages that the previous entry removed from their consumers.
+  /// The indexes of the delivered messages that the previous entry removed.
   let removed: [Int]
+  /// How many messages the previous entry removed from the head of the backlog.
+  let droppedCount: Int
   /// The ID of the message, or the text of another command.
   let subject: ArraySlice<UInt8>
 
@@ -38,7 +40,9 @@ struct AppliedEntry: Sendable {
     unixMilliseconds = time
     commandDigest = UInt32(truncatingIfNeeded: command)
     stateDigest = UInt32(truncatingIfNeeded: state)
-    removed = fields[first + 7].split(separator: UInt8(ascii: ",")).compactMap(\.number)
+    let removals = fields[first + 7].split(separator: UInt8(ascii: ","))
+    removed = removals.compactMap(\.number)
+    droppedCount = removals.last { $0.first == UInt8(ascii: "+") }?.dropFirst().number ?? 0
     subject = fields[first + 8]
   }
 

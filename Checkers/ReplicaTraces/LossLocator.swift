@@ -12,7 +12,7 @@ package struct LossLocator {
     /// The other replicas applied something else at that index.
     case partlyApplied(index: Int, by: [NodeID], others: [NodeID], command: String)
     case removed(index: Int, by: [NodeID], command: String)
-    /// No command took it from a consumer. A purge, a limit or an automatic ack leaves no trace.
+    /// No command removed it.
     case enqueued(index: Int)
   }
 
@@ -36,6 +36,9 @@ package struct LossLocator {
     func applications(of index: Int) -> [AppliedEntry] {
       (byIndex[index] ?? []).map { entries[$0] }
     }
+    for (index, entry) in Self.drops(in: entries, besides: removals) {
+      removals[index] = applications(of: entry.index).filter { $0.droppedCount > 0 }
+    }
     return messages.map { message in
       let attempts = enqueues[message] ?? []
       let accepted = attempts.filter { $0.action != .ignored }
@@ -58,6 +61,24 @@ package struct LossLocator {
       let command = applications(of: index - 1).first { $0.node == nodes[0] }?.command
       return .removed(index: index - 1, by: nodes, command: command ?? "")
     }
+  }
+
+  /// Pairs the messages that a purge, a limit or an expiry removed with the entries that report
+  /// that. The backlog is in order, so these are the oldest messages that no consumer had.
+  private static func drops(in entries: [AppliedEntry], besides removals: [Int: [AppliedEntry]])
+    -> [(index: Int, entry: AppliedEntry)]
+  {
+    var seen: Set<Int> = []
+    let log = entries.filter { seen.insert($0.index).inserted }.sorted { $0.index < $1.index }
+    guard log.last?.index == log.count else { return [] }
+    var backlog: [Int] = []
+    var drops: [(index: Int, entry: AppliedEntry)] = []
+    for entry in log {
+      drops += backlog.dropFirst(drops.count).prefix(entry.droppedCount).map { ($0, entry) }
+      let isEnqueued = entry.action == .enqueue || entry.action == .requeue
+      if isEnqueued, removals[entry.index] == nil { backlog.append(entry.index) }
+    }
+    return drops
   }
 
   /// Adds the location of each lost message of a quorum queue to its witness.
@@ -88,7 +109,7 @@ extension LossLocator.Location {
     case .removed(let index, let nodes, let command):
       "\(nodes.list) removed it at Raft index \(index) with \(command)"
     case .enqueued(let index):
-      "the replicas enqueued it at Raft index \(index), and no consumer's command removed it"
+      "the replicas enqueued it at Raft index \(index), and no command removed it"
     }
   }
 }

@@ -30,7 +30,8 @@ package struct StateMachineSafety: Checker {
     var report = CheckerReport(findings: [], measures: [])
     guard let applied = criteria.traces.map(AppliedEntries.init) else { return report }
     for queue in header.queues where Guarantee.stateMachineSafety.applies(to: queue) {
-      let comparisons = applied.logs(of: queue.name).map(LogComparison.init)
+      let logs = applied.logs(of: queue.name)
+      let comparisons = logs.map(LogComparison.init)
       let compared = comparisons.reduce(0) { $0 + $1.comparedCount }
       report.measures.append(Measure(.comparedEntries, queue: queue.id, .count(compared)))
       var log = ViolationLog(limit: criteria.witnessLimit)
@@ -40,7 +41,10 @@ package struct StateMachineSafety: Checker {
           divergence.isOfCommands ? .firstDifferentCommand : .firstDifferentState
         report.measures.append(Measure(key, queue: queue.id, .count(divergence.index)))
       }
-      let doubt = applied.gap ?? (applied.isEmpty ? "the traces have no entry" : nil)
+      let untraced = criteria.storage?.first { replica in
+        replica.queue == queue.name && !logs.joined().contains { $0.node == replica.node }
+      }.map { "the trace of \($0.node) has no entry of its replica" }
+      let doubt = applied.gap ?? (applied.isEmpty ? "the traces have no entry" : untraced)
       let replicas = comparisons.map(\.replicaCount).max() ?? 0
       report.findings.append(
         vacuity.finding(

@@ -176,7 +176,9 @@ import Testing
       }
       let report = CheckerSuite.check(history, criteria: Story.criteria)
       let judged = history.header.queues.map { queue in
-        Guarantee.allCases.count { $0.applies(to: queue) && $0 != .stateMachineSafety }
+        Guarantee.allCases.count {
+          $0.applies(to: queue) && ![.stateMachineSafety, .diskReclaimed].contains($0)
+        }
       }
       #expect(report.findings.count == judged.reduce(0, +))
       failures += report.failures.count

@@ -52,9 +52,12 @@ private struct Trace {
     ReplicaTraces(of: Story.header.nodes) { Array(texts[Int($0.rawValue) - 1].utf8) }
   }
 
-  private func check(_ texts: [String]) throws -> (finding: Finding, report: SuiteReport) {
+  private func check(_ texts: [String], storage: [ReplicaStorage]? = nil) throws -> (
+    finding: Finding, report: SuiteReport
+  ) {
     var criteria = Story.criteria
     criteria.traces = traces(texts)
+    criteria.storage = storage
     var story = Story()
     story.drained()
     let report = CheckerSuite.check(
@@ -136,6 +139,15 @@ private struct Trace {
     #expect(try check([correct().ended, empty, empty]).finding.judgement != .held)
   }
 
+  @Test(arguments: [(2, Verdict.valid), (3, .unknown)] as [(UInt32, Verdict)])
+  func aRunningReplicaMustBeInItsTrace(node: UInt32, verdict: Verdict) throws {
+    let replica = ReplicaStorage(
+      queue: "quorum", node: NodeID(node), messages: 0, deadLetters: 0, entriesAfterSnapshot: 10,
+      segmentBytes: 0, members: 3)
+    let texts = [correct().ended, correct().ended, Trace().ended]
+    #expect(try check(texts, storage: [replica]).finding.judgement.verdict == verdict)
+  }
+
   @Test(arguments: [false, true]) func aQueueThatIsDeclaredAgainHasANewLog(diverges: Bool) throws {
     let texts = (1...3).map { node in
       var trace = correct()
@@ -146,6 +158,27 @@ private struct Trace {
       return trace.ended
     }
     #expect(try check(texts).finding.judgement == (diverges ? .violated : .held))
+  }
+
+  /// Message 1 is with a consumer while a limit drops message 2, and a purge the next two.
+  @Test func aMessageThatLeftTheBacklogIsLocated() {
+    var trace = Trace()
+    trace.apply(1)
+    for message in 1...3 { trace.apply(message + 1, "enqueue", "\(message)") }
+    trace.apply(5, "enqueue", "4", removed: "+1")
+    trace.apply(6, "other", "{purge}")
+    trace.apply(7, "other", "{settle}", removed: "+2")
+    trace.apply(8, "enqueue", "5", removed: "2")
+    let texts = Array(repeating: trace.ended, count: 3)
+    let found = LossLocator(traces(texts)).locate(
+      (1...5).map(MessageID.init(rawValue:)), in: "quorum")
+    let commands = [
+      (7, "{settle}"), (4, "the enqueue of message 0.3"), (6, "{purge}"), (6, "{purge}"),
+    ]
+    let removals = commands.map {
+      LossLocator.Location.removed(index: $0, by: Story.header.nodes, command: $1)
+    }
+    #expect(found == removals + [.enqueued(index: 8)])
   }
 
   @Test(arguments: [false, true]) func aLostMessageIsLocated(hasGap: Bool) {

@@ -39,7 +39,7 @@ def read_traces(run):
                 names[fields[2]] = fields[4]
             elif len(fields) == 10:
                 replica = names[fields[2]], path.stem
-                removed[replica].update(int(index) for index in fields[8].split(",") if index)
+                removed[replica].update(int(index) for index in fields[8].split(",") if index.isdigit())
                 if fields[1] in ("enqueue", "requeue"):
                     enqueued[replica][int(fields[3])] = "{}.{}".format(*divmod(int(fields[9]), 1 << 32))
     return enqueued, removed

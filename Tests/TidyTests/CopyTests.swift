@@ -7,4 +7,11 @@ struct CopyTests {
     let source = try #require(Checkout.text("Sources/App/BugReports/Assets/run.sh"))
     #expect(Checkout.text("docs/reports/standalone/run.sh") == source)
   }
+
+  @Test("The reports have the failpoint module that bug-report writes")
+  func failpointModule() throws {
+    let source = try #require(
+      Checkout.text("Sources/Cluster/Systems/RabbitMQ/Assets/stoat_failpoint.erl"))
+    #expect(Checkout.text("docs/reports/standalone/stoat_failpoint.erl") == source)
+  }
 }

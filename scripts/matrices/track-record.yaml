@@ -45,4 +45,6 @@ matrix:
     - {scenario: exclusive-partition, queue-types: quorum, rabbitmq: 4.3.6}
     - {scenario: stream-sequence-gap, queue-types: stream, rabbitmq: 4.2.5}
     - {scenario: stream-sequence-gap, queue-types: stream, rabbitmq: 4.3.6}
+    - {scenario: stream-skipped-offsets, queue-types: stream, rabbitmq: 4.2.5}
+    - {scenario: channel-late-reply, queue-types: stream, rabbitmq: 4.2.5}
     - {scenario: stream-lost-listener, queue-types: stream, rabbitmq: 4.3.6}

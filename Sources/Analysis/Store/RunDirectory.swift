@@ -57,6 +57,14 @@ package struct RunDirectory: Hashable, Sendable {
 
   package func trace(of node: String) -> String { "\(traces)/\(node).tsv" }
 
+  /// What the replicas of quorum queues held after the drain.
+  package var storage: String { path + "/storage.json" }
+
+  /// The internal states of failing queues, with one file per node.
+  package var states: String { path + "/states" }
+
+  package func states(of node: String) -> String { "\(states)/\(node).txt" }
+
   /// The directory `nodes/<node>` for what belongs to one node; it is created if need be.
   package func node(_ name: String) throws(StoreError) -> String {
     let directory = "\(path)/nodes/\(Self.plain(name))"

@@ -142,7 +142,8 @@ package struct BugReport: Sendable {
     try RunDirectory.makeDirectories(directory + "/logs")
     // An earlier report may have had more files.
     let own =
-      ["run.sh", "reproduce.py", "status.txt", "output.txt"] + (1...9).map { "logs/n\($0).txt" }
+      ["run.sh", "reproduce.py", "status.txt", "output.txt", NodeModule.failpoint.fileName]
+      + (1...9).map { "logs/n\($0).txt" }
     for name in own { unlink("\(directory)/\(name)") }
     let optional: [(name: String, text: String?)] = [
       ("status.txt", status), ("output.txt", output),

@@ -6,7 +6,7 @@ import Operations
 /// What a failure looks like to somebody who does not know Stoat's guarantees.
 struct Symptom: Hashable, Sendable {
   enum Kind: Hashable, Sendable {
-    case loss, stall, stuckMessages, partition
+    case loss, stall, stuckMessages, partition, skippedOffsets
     case crash(ReportedFailure.Crash)
     /// A guarantee for which a script has no check.
     case other(String)
@@ -22,7 +22,8 @@ struct Symptom: Hashable, Sendable {
     let signature = failure.signature
     let isStream = signature.queueType?.isLog == true
     let kinds: [(Guarantee, Kind)] = [
-      (.clusterRecovers, .partition), (.progress, .stall), (.noOrphans, .stuckMessages),
+      (.noSkips, .skippedOffsets), (.clusterRecovers, .partition), (.progress, .stall),
+      (.noOrphans, .stuckMessages),
       // The drain of a stream ends when every reader has reached its end.
       (.eventualDrain, isStream ? .stall : .stuckMessages),
     ]
@@ -47,6 +48,7 @@ struct Symptom: Hashable, Sendable {
     case .loss: "A \(queue) loses confirmed messages"
     case .stall: "Clients of a \(queue) stop getting confirms or deliveries"
     case .stuckMessages: "Messages stay stuck in a \(queue)"
+    case .skippedOffsets: "A consumer of a stream skips messages"
     case .partition: "The cluster does not recover"
     case .crash(let crash):
       "\(queueType == nil ? "A channel" : "A \(queue) process") crashes in \(crash.function)"
@@ -62,6 +64,7 @@ struct Symptom: Hashable, Sendable {
         + "told of an error."
     case .stuckMessages:
       "Once the publishers have stopped, consumers that ack every message empty the queue."
+    case .skippedOffsets: "A consumer gets every message from the offset that it has asked for."
     case .partition: "Once the faults have ended, all nodes run and see each other."
     case .crash: "No process of the broker crashes."
     case .other(let guarantee): "The guarantee \(guarantee) holds."

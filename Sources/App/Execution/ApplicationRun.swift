@@ -101,6 +101,9 @@ package struct ApplicationRun: Sendable {
       var executor = RunExecutor(
         plan: live, system: system, clock: clock, makePool: makePool, machine: machine, watch: watch
       )
+      if migration == nil {
+        executor.afterDrain = ReplicaEvidence(of: system, in: directory)?.collect
+      }
       if let migration, isTestable {
         executor.script = { faults in
           scripted.withLock { $0 = faults }

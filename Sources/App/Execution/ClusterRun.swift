@@ -51,7 +51,7 @@ package struct ClusterRun: Sendable {
     let (directory, stages) = try await prepare(withControl: true, tell: tell)
     let system = try await make(in: directory, relayLifetime: lifetime)
     tell(.system(system))
-    var finished: [RecordedStage]
+    let finished: [RecordedStage]
     do {
       tell(.boot)
       try await start(system)
@@ -61,10 +61,12 @@ package struct ClusterRun: Sendable {
       let left = await system.stop()
       throw ClusterRunFailure(cause: error, directory: directory.path, left: left)
     }
+    var recording = RecordedRun(stages: finished, reproduce: reproduce)
+    await recording.checkBeforeTeardown(of: system)
     tell(.teardown)
-    let leftovers = await system.stop().map { RunWarning(.leftovers, $0) }
-    for index in finished.indices { finished[index].warnings += leftovers }
-    return RecordedRun(stages: finished, reproduce: reproduce, duration: clock.now() - .zero)
+    recording.leftovers = await system.stop().map { RunWarning(.leftovers, $0) }
+    recording.duration = clock.now() - .zero
+    return recording
   }
 
   /// The same on a cluster that other runs use before and after; the control is run only if the
@@ -91,9 +93,11 @@ package struct ClusterRun: Sendable {
       let finished = try await run(stages, on: cluster.system, tell: tell)
       // Nodes that were being ended under it say nothing of the broker.
       if await shared.isOver { throw CancellationError() }
-      return RecordedRun(
+      var recording = RecordedRun(
         stages: finished, reproduce: reproduce, duration: clock.now() - .zero, sharedCluster: shared
       )
+      await recording.checkBeforeTeardown(of: cluster.system)
+      return recording
     } catch {
       await shared.handOn(after: [], in: directory, result: nil)
       throw error as? ClusterRunFailure

@@ -3,7 +3,7 @@ import Judging
 import Store
 import SystemControl
 
-/// A run whose histories are on disk and not checked yet.
+/// A run whose histories are on disk.
 package struct RecordedRun: Sendable {
   /// The control run, if there was one, and then the run itself.
   var stages: [RecordedStage]
@@ -15,8 +15,20 @@ package struct RecordedRun: Sendable {
   var startedAtUnixNanoseconds: Int64?
   /// The cluster that is kept for the next run, if the result allows it.
   var sharedCluster: SharedCluster?
+  /// Set if it was checked while its nodes ran.
+  var earlyResult: CompareResult?
+  /// What its teardown could not stop.
+  var leftovers: [RunWarning] = []
 
   var directory: RunDirectory { stages[stages.count - 1].stage.directory }
+
+  /// Checks the run, and saves the states of the queues that failed. An error of the check shows
+  /// when it is repeated.
+  mutating func checkBeforeTeardown(of system: any SystemControl.System) async {
+    guard let evidence = ReplicaEvidence(of: system, in: directory) else { return }
+    earlyResult = try? await RunCheck.result(of: self)
+    if let run = earlyResult?.run { await evidence.saveStates(ofFailuresIn: run) }
+  }
 }
 
 /// One history, and what was observed beside it.

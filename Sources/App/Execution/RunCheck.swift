@@ -11,14 +11,21 @@ package enum RunCheck {
   /// Checks on its own thread: the cooperative pool may be timing the faults of other runs.
   package static func result(of recording: RecordedRun) async throws -> CompareResult {
     try await onOwnThread {
-      var results = try recording.stages.map { try result(of: $0, reproduce: recording.reproduce) }
-      guard var run = results.popLast() else { preconditionFailure("there is always one stage") }
-      if let duration = recording.duration { run.identity.duration = duration }
+      var result = try recording.earlyResult ?? check(recording)
+      if let duration = recording.duration { result.run.identity.duration = duration }
       if let start = recording.startedAtUnixNanoseconds {
-        run.identity.startedAtUnixNanoseconds = start
+        result.run.identity.startedAtUnixNanoseconds = start
       }
-      return CompareResult(control: results.last, run: run)
+      result.run.warnings += recording.leftovers
+      result.control?.warnings += recording.leftovers
+      return result
     }
+  }
+
+  private static func check(_ recording: RecordedRun) throws -> CompareResult {
+    var results = try recording.stages.map { try result(of: $0, reproduce: recording.reproduce) }
+    guard let run = results.popLast() else { preconditionFailure("there is always one stage") }
+    return CompareResult(control: results.last, run: run)
   }
 
   private static func result(of recorded: RecordedStage, reproduce: String) throws -> RunResult {

@@ -126,6 +126,7 @@ struct RunStage: Sendable {
           loop: loop, clock: clock, clients: clients, queues: queues, connect: connect, sink: sink)
       },
       machine: machine, watch: watch)
+    executor.afterDrain = ReplicaEvidence(of: system, in: directory)?.collect
     var clients = try plan.requireClients()
     if let release = BrokerRelease(ofSystem: "\(description.name) \(description.version)") {
       executor.witnesses?.omitMirroredLengthLimits()

@@ -52,7 +52,7 @@ struct DraftBuilder {
     let draft = scheduled
     let boots = draft.steps.reduce(0) { $0 + self.boots(after: $1.fault) }
     let upgrades = draft.steps.filter { $0.fault.kind == .upgrade }.count
-    let steps = draft.steps.count { !$0.fault.kind.has(.killsErlangProcess) }
+    let steps = draft.steps.count { !$0.fault.kind.staysInsideNode }
     return steps <= limits.steps && boots <= limits.boots && upgrades <= 1
       && Survivability.violations(of: draft, on: target).isEmpty
   }

@@ -43,10 +43,12 @@ package struct ScenarioGenerator: Sendable {
         builder.add(episodes.destruction(of: victim))
       }
     }
+    var failpoints = FailpointDraws(for: base, on: target, seed: seed)
+    if let kill = failpoints.kill() { builder.add(kill) }
     let count = draws.uniform(target.limits.episodes.lowerBound, target.limits.episodes.upperBound)
     builder.addEpisodes(count, from: &episodes)
     var crashes = CrashDraws(for: builder.draft, on: target, seed: seed)
-    for episode in crashes.episodes() { builder.add(episode) }
+    for episode in crashes.episodes() + failpoints.episodes() { builder.add(episode) }
     var draft = builder.draft
     // Testing `progress` would take most of a short run.
     if target.profile == .embedded, draws.percent(75) { draft.loadExtension = .zero }

@@ -93,6 +93,16 @@ package struct HistoryCheck {
     return PlanOptions.demands(on: reader.header, isFaulted: false).queues.map(\.requirements)
   }
 
+  private func storage() throws -> [ReplicaStorage] {
+    let text = try Paths.text(of: directory.storage)
+    do {
+      return try ReplicaStorage.fileCodec.read(
+        JSONReader(JSONValue(parsing: text), path: "storage"))
+    } catch {
+      throw PlanError(description: "\(directory.storage): \(error)")
+    }
+  }
+
   private func traces(of nodes: [NodeID]) throws -> ReplicaTraces {
     try ReplicaTraces(of: nodes) { node in
       let path = directory.trace(of: node.description)
@@ -113,6 +123,13 @@ package struct HistoryCheck {
       isTraced = spec.system.tracesReplicas
     }
     if isTraced { plan.criteria.traces = try traces(of: plan.nodes) }
+    if self.plan != nil, Paths.isFile(directory.storage) {
+      plan.criteria.storage = try storage()
+      for queue in plan.queues where plan.application == nil {
+        let workload = plan.group(of: queue.id).workload
+        plan.criteria.largestMessages[queue.id] = TestPlan.largestBody(of: workload)
+      }
+    }
     let attribution =
       try losses ?? plan.application.map { _ in try attributeLosses(under: plan).losses }
     var judge = try HistoryJudge(

@@ -29,6 +29,8 @@ package struct RunExecutor: Sendable {
   package var witnesses: DropWitnessPlan?
   /// Takes the place of the plan's load and schedule; the load ends when it returns.
   package var script: (@Sendable (ScriptedFaults) async throws -> Void)?
+  /// Called with the run's queues after the drain, while the clients are still connected.
+  package var afterDrain: (@Sendable ([QueuePlan]) async -> Void)?
   package let changes = SetupChangeLog()
 
   /// Makes the pool of the run's clients; every event of the history has to go to `sink`.

@@ -50,6 +50,9 @@ struct RunPhases: Sendable {
     var warnings: [String] = []
     try await awaitSessions()
     try await awaitWitnesses()
+    if plan.schedule.hasFailpoints {
+      try await plan.schedule.prepareFailpoints(on: executor.system)
+    }
     try await syncDisks()
     try await pool.enter(.load)
     warnings += try await load()
@@ -68,6 +71,7 @@ struct RunPhases: Sendable {
     try await drain()
     try await awaitWitnesses()
     try await ChurnAudit(plan: plan, pool: pool, clock: clock, watch: executor.watch).wait()
+    if let afterDrain = executor.afterDrain { await afterDrain(plan.queues) }
     await readLogs()
     try await lookAtHarness()
     for node in faults.current.damage.restarted {

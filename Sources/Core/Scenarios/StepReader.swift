@@ -157,6 +157,7 @@ extension StepReader {
     case .step: try healed().map { .step($0) }
     case .program:
       .program(try step.member(kind.rawValue).integer(in: 1...ApplicationPlan.mostPrograms))
+    case .function: .function(try ErlangFunction(step.member(kind.rawValue)))
     }
   }
 

@@ -43,6 +43,8 @@ enum StepSchema {
       0...Int64(ScenarioReader.stepLimit - 1), "The step to heal (default: all that heal ends)."),
     "program": ScenarioSchema.integer(
       1...Int64(ApplicationPlan.mostPrograms), "The position of the program under app, from 1."),
+    "function": ScenarioSchema.text(
+      "^[^:]+:.+$", "The Erlang function, as module:name, module:name/2 or module:name(atom, _)."),
   ]
 
   private static let triggerStart: JSONValue = [

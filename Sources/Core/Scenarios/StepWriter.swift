@@ -44,6 +44,7 @@ enum StepWriter {
     case .queues(let kind)?: keys.add("queues", text: kind.displayName)
     case .step(let earlier)?: keys.add("step", count: Int(earlier.rawValue))
     case .program(let number)?: keys.add("program", count: number)
+    case .function(let function)?: keys.add("function", text: function.description)
     case nil: break
     }
     for option in form.options where fault.options.value(of: option) != option.defaultValue {

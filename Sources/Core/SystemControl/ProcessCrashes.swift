@@ -8,6 +8,8 @@ package struct InnerProcess: Hashable, Sendable {
   package let id: String
   /// The place of its queue among those that were asked for; nil if it belongs to none.
   package let queue: Int?
+  /// Whether it is part of a client's connection.
+  package var servesClient = false
 
   package init(id: String, queue: Int?) { (self.id, self.queue) = (id, queue) }
 }

@@ -45,6 +45,19 @@ import Testing
     #expect(waits.count == (isAwaited ? 2 : 0))
   }
 
+  @Test func aNodeIsStartedOnlyAfterItsFailpointHasKilledIt() throws {
+    let function = try #require(ErlangFunction("ra_log:append/2"))
+    let script = try script([
+      (1, .atCall(.kill, .random, function, FaultOptions()), [Self.n2]),
+      (3, .start(.random), [Self.n2]),
+    ])
+    let marks = ["failpoint(\"n2\", \"{ra_log, append", "was_called", "kill -0", "rabbitmq-server"]
+    let order = lines(of: script).compactMap { line in marks.firstIndex { line.contains($0) } }
+    #expect(order == [0, 1, 2, 3])
+    let files = StandaloneFiles(nodes: 3, script: script.text(controlling: nil), settings: []).all
+    #expect(files.contains { $0.name == "stoat_failpoint.erl" })
+  }
+
   @Test func aHealKeepsWhatAnotherFaultDrops() throws {
     let script = try script([
       (1, .cutLink(.random), [Self.n1, Self.n2]), (2, .cutLink(.random), [Self.n1, Self.n3]),

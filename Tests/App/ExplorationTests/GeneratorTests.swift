@@ -41,10 +41,25 @@ import Workloads
     var target = Self.target(.real)
     target.kinds = [.stream, .quorum]
     let with = Self.generate(for: target, count: 20).map { $0.steps.map(\.fault.kind) }
-    target.faults.removeAll { $0.has(.killsErlangProcess) }
+    target.faults.removeAll(where: \.staysInsideNode)
     let without = Self.generate(for: target, count: 20).map { $0.steps.map(\.fault.kind) }
-    #expect(with.map { $0.filter { !$0.has(.killsErlangProcess) } } == without)
+    #expect(with.map { $0.filter { !$0.staysInsideNode } } == without)
     #expect(Set(with.joined()).isSuperset(of: ErlangProcess.allCases.map(\.fault)))
+    #expect(Set(with.joined()).isSuperset(of: FailpointAction.allCases.map(\.fault)))
+  }
+
+  @Test(arguments: FailpointAction.allCases) func failpointsCanBeTheOnlyFault(
+    action: FailpointAction
+  ) {
+    var target = Self.target(.real)
+    target.kinds = [.quorum]
+    target.faults = [action.fault]
+    for draft in Self.generate(for: target, count: 5) {
+      expectValid(draft, on: target)
+      for case .function(let function)? in draft.steps.map(\.fault.parameter) {
+        #expect(Failpoint.all.first { $0.function == function }?.queueType == .quorum)
+      }
+    }
   }
 
   private func drafts(_ profile: SystemTraits.CostProfile) -> [ScenarioDraft] {

@@ -14,6 +14,22 @@ import Workloads
     .kill(.sameAs(FaultID(2))), .start(.node(NodeID(3))),
   ]
 
+  @Test func aFrameIsHeldAroundTheTimeOfItsCrash() throws {
+    var draft = failingCase().draft
+    draft.load = .seconds(60)
+    var observation = ShrinkObservation(steps: [])
+    observation.violationTime = .seconds(25)
+    let target = GenerationTarget(
+      profile: .real, kinds: [.quorum], workloads: WorkloadCatalogue.all)
+    let start = ShrinkCase(draft, observation: observation, target: target) { _ in true }
+    let function = try #require(ErlangFunction("ra_log:resend_from/2"))
+    let steps = try #require(start.holding(function, on: NodeID(2))).draft.steps
+    let hold = try #require(steps.last)
+    #expect(Array(steps.dropLast()) == draft.steps && hold.trigger == .at(.seconds(15)))
+    #expect(hold.fault.parameter == .function(function) && hold.fault.target == .node(NodeID(2)))
+    #expect(hold.fault.options[.repeatTime] == .seconds(15))
+  }
+
   @Test func candidatesThatDifferOnlyInClientsShareARun() throws {
     var draft = failingCase().draft
     draft.groups[0].parameters = [

@@ -61,6 +61,12 @@ import Testing
     #expect(try report(error).hasInReason("true") == isFound)
   }
 
+  @Test func allFramesOfTheBrokerAreKept() throws {
+    let crash = try report(
+      "error: x in function  maps:get/2 in call from ra_log:a/1 in call from ra_server:b/2")
+    #expect(crash.frames == ["ra_log:a/1", "ra_server:b/2"])
+  }
+
   @Test func aCrashOfAChurnedQueueConcernsItsGroup() throws {
     let crash = try report("error: x in function  ra:a/1", queue: "b.churn.n2.4")
     #expect(["stoat.a", "stoat.b"].filter(crash.concerns) == ["stoat.b"])

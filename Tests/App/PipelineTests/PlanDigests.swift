@@ -329,6 +329,8 @@ struct PlanDigests {
     "stream-resend": 0xef3bbdf9b9231e6c,
     "stream-sequence-gap": 0x316bfc3ab5ed3d11,
     "stream-lost-listener": 0x0249721e3a088985,
+    "stream-skipped-offsets": 0x982987ed3738996f,
+    "channel-late-reply": 0x1b7d9b09b5ae0f21,
     "stream-election": 0xb842763c515b20b0,
     "stream-replica-removed": 0xd13fa81b6e3495ae,
     "sibling-unbind": 0xb710004a8e592279,

@@ -63,7 +63,8 @@ struct RandomRun {
 
   private mutating func requireAnything() {
     for place in plan.queues.indices where draws.chance(Ratio(1, in: 2)) {
-      let all = Guarantee.allCases.shuffled(using: &draws)
+      // These runs have no storage.json.
+      let all = Guarantee.allCases.filter { $0 != .diskReclaimed }.shuffled(using: &draws)
       let required = Array(all.prefix(draws.index(of: 5)))
       let claimed = Array(all.dropFirst(required.count).prefix(draws.index(of: 5)))
       plan.queues[place].requirements = Requirements(required: required, claimed: claimed)

@@ -60,7 +60,7 @@ import Testing
       broken
         == Set(Guarantee.allCases).subtracting([
           .clusterRecovers, .progress, .singleActive, .queueLifecycle,
-          .stableOffsets, .noSkips, .routing, .stateMachineSafety,
+          .stableOffsets, .noSkips, .routing, .stateMachineSafety, .diskReclaimed,
         ]))
   }
 

@@ -7,11 +7,12 @@ import Testing
 /// The table of the grammar of steps: what it takes apart it puts together again.
 @Suite struct FaultFormTests {
   private static let target = FaultTarget.leader(.quorum)
-  private static let parameters: [FaultParameter] = [
-    .conditions(LinkConditions(delay: .seconds(1))),
-    .mirroring(Mirroring(replicas: 2, syncMode: .manual, promoteOnFailure: .always)),
-    .queues(.mirrored), .step(FaultID(3)), .program(2),
-  ]
+  private static let parameters: [FaultParameter] =
+    [
+      .conditions(LinkConditions(delay: .seconds(1))),
+      .mirroring(Mirroring(replicas: 2, syncMode: .manual, promoteOnFailure: .always)),
+      .queues(.mirrored), .step(FaultID(3)), .program(2),
+    ] + [ErlangFunction("a:b/1")].compactMap { $0.map(FaultParameter.function) }
 
   /// Every kind with every choice of target and parameter: it is made exactly if it is what the row
   /// says, and then it is of this kind and has them.
@@ -44,7 +45,7 @@ import Testing
       ])
     #expect(
       aims[.part] == [.isolate, .bridge, .oneWay, .oneWayStream, .slowLinks, .wipe, .killForever])
-    let crashes = ErlangProcess.allCases.map(\.fault)
+    let crashes = ErlangProcess.allCases.map(\.fault) + FailpointAction.allCases.map(\.fault)
     #expect(aims[.one] == [.transferLeader, .addMember, .removeMember, .replaceNode] + crashes)
     #expect(aims[.pair] == [.cutLink])
     let ends = Dictionary(grouping: FaultKind.allCases) { $0.endedBy }
@@ -53,7 +54,8 @@ import Testing
         .isolate, .bridge, .ring, .oneWay, .oneWayStream, .cutClients, .slowLinks, .slowDisk,
         .diskFull, .diskError, .memoryAlarm, .diskAlarm, .cutLink, .clockJump, .clockStrobe,
       ])
-    #expect(ends[.start] == [.kill, .killHost, .stop, .powerLoss, .wipe, .corruptFile])
+    #expect(
+      ends[.start] == [.kill, .killHost, .stop, .powerLoss, .wipe, .corruptFile, .killAtCall])
     #expect(ends[.revive] == [.drain])
     #expect(ends[.resume] == [.pause])
     #expect(FaultKind.allCases.filter(\.isRestoring) == [.heal, .start, .resume, .revive])

@@ -35,6 +35,11 @@ import Testing
       .program(.kill, number: 1, FaultOptions()), .program(.stop, number: 16, FaultOptions()),
       .program(.pause, number: 2, FaultOptions().setting(.downtime, to: Duration.seconds(9))),
     ] + ErlangProcess.allCases.map { .crash($0, .random) }
+    + FailpointAction.allCases.compactMap { action in
+      ErlangFunction("a:b(c, _, 1)").map {
+        .atCall(action, .random, $0, FaultOptions().setting(.callTimeout, to: Duration.seconds(3)))
+      }
+    }
   private static let triggers: [Trigger] = [
     .at(.seconds(3)),
     .on(.leaderChange(.mirrored), delay: .seconds(1), bound: .seconds(30)),

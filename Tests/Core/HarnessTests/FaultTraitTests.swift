@@ -7,7 +7,7 @@ import Testing
   }
 
   @Test func traitsOfProcesses() {
-    let crashes: Set<FaultKind> = [.kill, .killHost, .powerLoss]
+    let crashes: Set<FaultKind> = [.kill, .killHost, .powerLoss, .killAtCall]
     let interruptions = crashes.union([
       .stop, .restart, .pause, .upgrade, .wipe, .corruptFile, .killForever,
     ])
@@ -21,7 +21,9 @@ import Testing
     #expect(kinds { $0.has(.interruptsProgram) } == ofPrograms)
     #expect(
       kinds { $0.endedBy != .heal && !$0.operatesOnNode }
-        == ofPrograms.union([.resetClients, .resetLinks] + ErlangProcess.allCases.map(\.fault)))
+        == ofPrograms.union(
+          [.resetClients, .resetLinks, .holdAtCall, .crashAtCall]
+            + ErlangProcess.allCases.map(\.fault)))
   }
 
   /// A classic queue that loses messages under these faults must not count as a documented loss.

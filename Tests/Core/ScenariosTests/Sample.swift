@@ -44,6 +44,7 @@ enum Sample {
     case .queues: "quorum"
     case .step: "0"
     case .program: "1"
+    case .function: "'a:b/1'"
     }
   }
 }

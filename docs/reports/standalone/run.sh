@@ -25,6 +25,7 @@ if [[ $$ != 1 || ${1:-} != --inside ]]; then
   mkdir "$OUT/log" "$OUT/data"
   cp "$(dirname "$0")"/{rabbitmq.conf,advanced.config,enabled_plugins} "$OUT"
   cp "${SCRIPT:-$(dirname "$0")/reproduce.py}" "$OUT/reproduce.py"
+  find "$(dirname "$0")" -maxdepth 1 -name '*.erl' -exec cp {} "$OUT" ';'
   export OUT PATH=$sbin:$PATH:/usr/sbin:/sbin
   namespaces=(--net --pid --fork --kill-child --mount-proc)
   ((EUID == 0)) || namespaces+=(--map-root-user)
@@ -55,6 +56,11 @@ export RABBITMQ_MNESIA_BASE=$PWD/data RABBITMQ_LOG_BASE=$PWD/log
 export RABBITMQ_CONF_ENV_FILE=/dev/null RABBITMQ_CONFIG_FILES=/dev/null
 # All nodes share the cores, so they must not bind their schedulers to the same ones.
 export RABBITMQ_SCHEDULER_BIND_TYPE=u
+if [[ -f stoat_failpoint.erl ]]; then
+  erl -compile stoat_failpoint
+  # With one scheduler, a caller is suspended as soon as it yields.
+  export RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="-pa $PWD +S 1:1"
+fi
 (umask 077 && echo reproduction >.erlang.cookie)
 
 cat >/run/bin/on <<'END'

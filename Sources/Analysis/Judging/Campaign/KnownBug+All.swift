@@ -51,9 +51,16 @@ extension KnownBug {
       crashSite: "osiris_log:init/",
       conditions: [.fault(.powerLoss), .crashReason("no case clause")]),
     KnownBug(
+      scenario: "stream-replica-after-power-loss", queueType: .stream,
+      title: "A writer cannot describe its log if a power loss has left its first segment empty",
+      links: [], versions: "seen on 4.2.5", since: [4], isCauseConfirmed: false,
+      cause: "Inferred from logs and source.", symptoms: [.cleanLogs],
+      crashSite: "osiris_log:offset_range_from_chunk_range",
+      conditions: [.fault(.powerLoss), .crashReason("function_clause")]),
+    KnownBug(
       scenario: "publisher-after-same-leader",
       title: "Recent publishers get no confirms after their leader is elected again",
-      links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: false,
+      links: [], versions: "seen on 4.2.5 and 4.3.6", since: [4, 2], isCauseConfirmed: false,
       cause: "Inferred from logs and source.", symptoms: [.progress],
       conditions: [.fault(.powerLoss), .stall([.noConfirms])]),
     KnownBug(
@@ -90,6 +97,21 @@ extension KnownBug {
       isCauseConfirmed: false,
       cause: "Inferred from logs.", symptoms: [.cleanLogs], crashSite: "ra_server:make_rpc_effect",
       conditions: [.nodeFailure, .queueDeletion]),
+    KnownBug(
+      scenario: "vote-during-log-restart",
+      title: "A replica exits silently and for good if it votes while Ra's log processes restart",
+      links: [], versions: "seen on 4.2.5", since: [4], isCauseConfirmed: true,
+      cause: "Its call exits with `shutdown`, after which its supervisor does not restart it.",
+      symptoms: [.noOrphans, .eventualDrain, .progress],
+      conditions: [.fault(.crashSegmentWriter), .noCrash, .requiredState(.missingReplica)]),
+    KnownBug(
+      scenario: "timer-without-log-writer",
+      title: "A leader crashes if a timer of its queue fires while Ra's log writer is down",
+      links: ["https://github.com/rabbitmq/ra/commit/edd5f218"],
+      versions: "seen on 4.2.5; the fix is in Ra 3.1.3", fixedIn: [4, 3], isCauseConfirmed: true,
+      cause: "The handler of a machine timeout expects the server to stay in the state `leader`.",
+      symptoms: [.cleanLogs], crashSite: "ra_server_proc:leader",
+      conditions: [.crashReason("{await_condition")]),
   ]
 
   private static let server = "https://github.com/rabbitmq/rabbitmq-server"
@@ -178,7 +200,10 @@ extension KnownBug {
         A consumer whose node is reported down twice stays suspected. One more clause in the \
         queue's state machine fixes it, also in a cluster.
         """,
-      symptoms: [.progress], conditions: [.partition, .stall([.noDeliveries, .starvedConsumer])]),
+      symptoms: [.progress],
+      conditions: [
+        .partition, .stall([.noDeliveries, .starvedConsumer]), .state(.suspectedConsumer),
+      ]),
     KnownBug(
       scenario: "leader-change-while-down",
       title: "Quorum queues leave messages stuck unacked after a leader change",
@@ -188,7 +213,8 @@ extension KnownBug {
         A consumer whose node is reported down twice is never monitored again. This was shown \
         with the queue's state machine alone.
         """,
-      symptoms: [.noOrphans], required: [.noOrphans], conditions: [.nodeFailure]),
+      symptoms: [.noOrphans], required: [.noOrphans],
+      conditions: [.nodeFailure, .state(.suspectedConsumer)]),
     KnownBug(
       scenario: "same-leader-again",
       title: "Quorum queue consumers stall when the same leader is re-elected",
@@ -233,7 +259,10 @@ extension KnownBug {
         "The coordinator forgets the channels of a node that it cannot reach, so it does not "
         + "tell them about later elections.",
       symptoms: [.eventualDrain, .progress],
-      conditions: [.nodeFailure, .stall([.noConfirms, .noDeliveries, .starvedConsumer])]),
+      conditions: [
+        .nodeFailure, .stall([.noConfirms, .noDeliveries, .starvedConsumer]),
+        .state(.forgottenListener),
+      ]),
     KnownBug(
       scenario: "stream-sequence-gap", queueType: .stream,
       title: "A stream confirms messages that a connection reset between nodes dropped",
@@ -241,7 +270,24 @@ extension KnownBug {
       cause:
         "A channel resends only to a new leader, which takes the messages for duplicates, "
         + "because later ones were stored in the meantime.",
-      symptoms: [.atLeastOnce], conditions: [.partition, .noCrash]),
+      symptoms: [.atLeastOnce],
+      conditions: [.partition, .noCrash, .lateConfirms, .state(.streamElection)]),
+    KnownBug(
+      scenario: "stream-skipped-offsets", queueType: .stream,
+      title: "A stream reader skips messages that reach its replica while it subscribes",
+      links: [], versions: "seen on 4.2.5", since: [3, 9], isCauseConfirmed: true,
+      cause:
+        "For an offset beyond the end, Osiris reads the index again and starts at its new end. "
+        + "A delay between the two reads causes the skip.",
+      symptoms: [.noSkips], conditions: [.skipAtSubscription]),
+    KnownBug(
+      scenario: "channel-late-reply", queueType: .stream,
+      title: "A channel that started the stream coordinator crashes when the coordinator restarts",
+      links: [], versions: "seen on 4.2.5", since: [3, 13],
+      isCauseConfirmed: true,
+      cause: "Ra keeps the caller in the child specification, and replies again at each restart.",
+      symptoms: [.cleanLogs], crashSite: "rabbit_channel:handle_info",
+      conditions: [.crashReason(">,ok}")]),
     KnownBug(
       scenario: "stream-resend", queueType: .stream,
       title: "A stream drops confirmed messages as duplicates after a leader change",
@@ -274,7 +320,8 @@ extension KnownBug {
       links: [], versions: "seen on 4.3.6", since: [4], isCauseConfirmed: false,
       cause:
         "The coordinator's eval_listener reports a deleted member only if it is not the writer.",
-      symptoms: [.progress], conditions: [.fault(.removeMember), .leaderChange]),
+      symptoms: [.progress],
+      conditions: [.fault(.removeMember), .leaderChange]),
   ]
 
   private static let routing = [

@@ -24,6 +24,26 @@ package struct KnownBug: Hashable, Sendable {
     case noCrash
     /// If the replicas' traces are complete, they first differ in this way.
     case divergentCommands, divergentStates
+    /// If the states of the failing queues were saved, they have this sign.
+    case state(StateSign)
+    /// They were saved, and have it.
+    case requiredState(StateSign)
+    /// Each lost message that has a witness was confirmed late, as a resent one is.
+    case lateConfirms
+    /// A reader of a stream skipped offsets only when it subscribed.
+    case skipAtSubscription
+  }
+
+  /// What stoat_state.erl recognises in the states of a queue's processes.
+  package enum StateSign: String, Hashable, Sendable {
+    /// A member of a quorum queue has no process, although its node runs.
+    case missingReplica = "missing-replica"
+    /// A consumer has the plain status `suspected_down`.
+    case suspectedConsumer = "suspected-consumer"
+    /// The stream has had another writer.
+    case streamElection = "stream-election"
+    /// A channel uses the stream, but is no listener of its coordinator.
+    case forgottenListener = "forgotten-listener"
   }
 
   /// The name of the scenario.

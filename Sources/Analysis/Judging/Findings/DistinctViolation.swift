@@ -68,7 +68,9 @@ package struct DistinctViolation {
 
   /// Whether it concerns the whole cluster rather than one queue type.
   package var isAboutCluster: Bool { isAboutLogs || finding.guarantee == .clusterRecovers }
-  package var isAlwaysReported: Bool { Guarantee.alwaysReported.contains(finding.guarantee) }
+  package var isAlwaysReported: Bool {
+    Guarantee.alwaysReported.contains(finding.guarantee) || finding.guarantee == .diskReclaimed
+  }
 
   /// What happened, as a short clause.
   package var clause: String {
@@ -77,6 +79,7 @@ package struct DistinctViolation {
     case .atLeastOnce: "\(Readable.counted(count, "confirmed message")) lost"
     case .deadLetters: "\(Readable.counted(count, "dead letter")) lost"
     case .replicasAgree, .stateMachineSafety: "replicas diverged"
+    case .diskReclaimed: "disk space or dead letters were kept"
     case .integrity where kind == .stream: "phantom, corrupt or duplicate messages were stored"
     case .integrity: "phantom or corrupt messages were delivered"
     case .noResurrection: "acked messages were delivered again"

@@ -14,7 +14,8 @@ package import Operations
 ///
 /// Findings, verdict, totals and doubts are made here once; everything else reads them.
 package struct HistoryJudge: Sendable {
-  private static let ofApplications = ApplicationPlan.guarantees + [.stateMachineSafety]
+  private static let ofApplications =
+    ApplicationPlan.guarantees + [.stateMachineSafety]
 
   private let plan: TestPlan
   private let isPlanKnown: Bool
@@ -234,6 +235,8 @@ package struct HistoryJudge: Sendable {
   private var demands: TestPlan {
     var plan = plan
     plan.criteria.traces = nil
+    plan.criteria.storage = nil
+    plan.criteria.largestMessages = [:]
     guard timeline.faults.isEmpty else { return plan }
     if let requirementsIfCalm {
       for place in plan.queues.indices {

@@ -61,6 +61,7 @@ package struct PlannedStep: Hashable, Sendable {
       target: step.fault.target?.words ?? "", ends: step.fault.healedStep)
     isOptional = step.isOptional
     if case .program(let number)? = step.fault.parameter { target = "\(number)" }
+    if case .function(let function)? = step.fault.parameter { target += " at \(function)" }
     switch step.armedFrom {
     case .time(let time)?: occasion += " from \(Readable.setting(time)) on"
     case .step(let earlier)?: occasion += " after step \(earlier)"

@@ -15,6 +15,7 @@ package struct DestroyedQueues: Sendable {
     .atLeastOnce, .deadLetters, .exactlyOnceEffect, .linearizableFIFO, .linearizableBag,
     .emptyWhileReady, .requeuePosition, .eventualDrain, .boundedUnavailability, .progress,
     .replicasAgree, .noOrphans, .stableOffsets, .noSkips, .routing, .stateMachineSafety,
+    .diskReclaimed,
   ]
 
   /// The guarantees that no queue can keep without the cluster's metadata.

@@ -20,7 +20,7 @@ package struct CheckerSuite: Sendable {
     Prefetch.self, Availability.self, LogPatterns.self,
     Redelivery.self, ReplicaAgreement.self, Promotion.self, Orphans.self, SingleActive.self,
     QueueLifecycle.self, ClusterRecovery.self, ProgressChecker.self,
-    StreamChecker.self, RoutingChecker.self, StateMachineSafety.self,
+    StreamChecker.self, RoutingChecker.self, StateMachineSafety.self, DiskSpace.self,
   ]
 
   /// The names of all checkers, as on the command line.

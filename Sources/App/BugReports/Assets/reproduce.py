@@ -3,6 +3,7 @@
 import itertools
 import random
 import re
+import shlex
 import subprocess
 import sys
 import threading
@@ -18,6 +19,9 @@ sent: list[bytes] = []
 confirmed: set[bytes] = set()
 received: set[bytes] = set()
 progress: dict[str, float] = {}  # when each client last got a confirm or a delivery
+positions: dict[str, int] = {}  # the offset that each reader of a stream expects next
+offsets: set[tuple[str, int]] = set()  # those that any reader has received
+skips: list[tuple[str, str, range]] = []
 numbers = itertools.count()
 stopping = threading.Event()
 
@@ -30,6 +34,14 @@ def on(hosts: str, command: str) -> None:
 def holds(node: str, expression: str) -> bool:
     command = ["on", node, f"rabbitmqctl eval '{expression}.'"]
     return b"true" in subprocess.run(command, capture_output=True, check=False).stdout.splitlines()
+
+
+def failpoint(node: str, arguments: str) -> None:
+    on(node, "rabbitmqctl eval " + shlex.quote(f"stoat_failpoint:start({arguments})."))
+
+
+def was_called(label: str) -> bool:
+    return any(f"{label} holds" in log.read_text(errors="replace") for log in Path("log").glob("rabbit@*.log"))
 
 
 def link(node: str, peer: str, up: bool) -> bool:
@@ -52,8 +64,10 @@ def start(work: Callable[..., None], queue: str, node: str, name: str = "", **op
     """Runs a client on its own connection. It reconnects after any error."""
     name = name or f"{queue}: client {next(numbers)} ({work.__name__}, {node})"
     progress[name] = 0  # if find_stalled_clients
+    nodes = options.pop("failover", [node])  # if failover
 
     def run() -> None:
+        nonlocal node  # if failover
         while True:
             try:
                 with pika.BlockingConnection(pika.ConnectionParameters(node)) as connection:
@@ -61,6 +75,8 @@ def start(work: Callable[..., None], queue: str, node: str, name: str = "", **op
             except Exception as error:  # noqa: BLE001 (not all of pika's errors are an AMQPError)
                 print(time.strftime("%T"), name, repr(error))
                 progress[name] = time.time()  # a client that is told of an error does not hang  # if find_stalled_clients
+                if isinstance(error, pika.exceptions.AMQPConnectionError):  # if failover
+                    node = nodes[(nodes.index(node) + 1) % len(nodes)]  # if failover
                 time.sleep(1)
 
     threading.Thread(target=run, daemon=True).start()
@@ -108,6 +124,18 @@ def consume(channel: Any, queue: str, name: str, prefetch: int, hold: float, **m
     channel.basic_qos(prefetch_count=prefetch)
     channel.basic_consume(queue, take, consumer_tag=name, arguments=more.get("arguments"))
     channel.start_consuming()
+
+
+def read_stream(channel: Any, queue: str, name: str, prefetch: int) -> None:
+    """Subscribes at the offset after the last one that it has received."""
+    channel.basic_qos(prefetch_count=prefetch)
+    for method, properties, _ in channel.consume(queue, arguments={"x-stream-offset": positions.setdefault(name, 0)}):
+        offset = properties.headers["x-stream-offset"]
+        if offset > positions[name]:
+            skips.append((queue, name, range(positions[name], offset)))
+        offsets.add((queue, offset))
+        positions[name] = offset + 1
+        channel.basic_ack(method.delivery_tag)
 
 
 def resubscribe(channel: Any, queue: str, name: str, lifetime: float, **options: Any) -> None:
@@ -158,6 +186,19 @@ def find_lost_messages(queues: list[str]) -> str:
     assert owed and received >= set(last.values()), "the consumers did not reach the end of the queue"
     lost = len(set(owed) - received)
     return f"no consumer got {lost} of {len(owed)} confirmed messages" if lost else ""
+
+
+def find_skipped_offsets(queues: list[str], seconds: float) -> str:
+    """A stream has offsets without a message, so only those count that another reader received."""
+
+    def find() -> list[str]:
+        return [
+            f"{name} expected offset {gap.start}, and got {gap.stop}"
+            for queue, name, gap in skips
+            if queue in queues and any((queue, offset) in offsets for offset in gap)
+        ]
+
+    return find()[0] if within(seconds, find, pause=1) else ""
 
 
 def find_stalled_clients(queues: list[str], seconds: float) -> str:

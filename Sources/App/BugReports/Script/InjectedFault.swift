@@ -8,7 +8,7 @@ struct InjectedFault: Sendable {
   let id: FaultID
   let fault: Fault
   let nodes: [NodeID]
-  /// From the start of the load.
+  /// From the start of the load. For a failpoint, this is when it was armed.
   let began: Duration
   /// When its verification ended.
   let ended: Duration
@@ -16,6 +16,8 @@ struct InjectedFault: Sendable {
   var nodeEvent: String?
   /// The queue whose process it killed, if any.
   var queue: QueueID?
+  /// How long a failpoint waited for its call.
+  var waitForCall = Duration.zero
 
   /// In the order in which they began. Steps that did nothing are left out, and so are the repairs
   /// after the last step.
@@ -30,9 +32,11 @@ struct InjectedFault: Sendable {
       var time = began
       // Such a step may have waited for a victim.
       if case .crash = step.fault { (queue, time) = (evidence.crashedQueue(of: step.id), last.at) }
+      let wait = step.fault.kind.has(.waitsForCall) ? evidence.waitForCall(of: step.id) : .zero
       return InjectedFault(
-        id: step.id, fault: step.fault, nodes: course.nodes, began: time - start,
-        ended: last.at - start, nodeEvent: step.trigger.occasion?.nodeEvent, queue: queue)
+        id: step.id, fault: step.fault, nodes: course.nodes, began: time - start - wait,
+        ended: last.at - start, nodeEvent: step.trigger.occasion?.nodeEvent, queue: queue,
+        waitForCall: wait)
     }.sorted { $0.began < $1.began }
   }
 
@@ -63,6 +67,13 @@ struct InjectedFault: Sendable {
     case .addMember: "Add a replica on \(targets)"
     case .removeMember: "Remove the replica on \(targets)"
     case .crash(let process, _): "Kill \(process.phrase) on \(targets)"
+    case .atCall(.hold, _, let function, let options):
+      "On \(targets), suspend "
+        + (options[.repeatTime] > .zero
+          ? "each caller of \(function) during \(Readable.setting(options[.repeatTime]))"
+          : "the next caller of \(function)") + " for \(Readable.setting(options[.holdTime]))"
+    case .atCall(.crash, _, let function, _): "On \(targets), kill the next caller of \(function)"
+    case .atCall(.kill, _, let function, _): "Kill \(targets) at its next call of \(function)"
     default: "Inject \(fault.name)\(nodes.isEmpty ? "" : " on " + targets) (\(fault.kind.effect))"
     }
   }
@@ -78,7 +89,7 @@ struct InjectedFault: Sendable {
     case .partition, .cutLink: "a partition"
     case .resetLinks: "a connection reset between nodes"
     case .cutClients, .resetClients: "a lost client connection"
-    case .kill, .killForever, .killHost: "a node crash"
+    case .kill, .killForever, .killHost, .atCall(.kill, _, _, _): "a node crash"
     case .stop, .restart: "a node restart"
     case .pause: "a pause of a node"
     case .transferLeader: "a leader change"
@@ -86,6 +97,8 @@ struct InjectedFault: Sendable {
     case .removeMember: "the removal of a replica"
     case .powerLoss: "a power loss"
     case .crash(let process, _): "the death of \(process.phrase)"
+    case .atCall(let action, _, let function, _):
+      "a \(action == .hold ? "delay" : "crash") in \(function.qualifiedName)"
     default: "the fault \(fault.name)"
     }
   }

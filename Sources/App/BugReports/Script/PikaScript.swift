@@ -33,7 +33,8 @@ struct PikaScript: Sendable {
   ) throws(ScriptRefusal) {
     let gone = steps.filter(\.fault.kind.isPermanent).flatMap(\.nodes)
     let nodes = plan.nodes.filter { !gone.contains($0) }
-    let clients = try ScriptClients(plan, on: nodes, defaults: defaults)
+    let clients = try ScriptClients(
+      plan, on: nodes, defaults: defaults, tracksOffsets: symptom.kind == .skippedOffsets)
     let faults = try ScriptFaults(steps, of: plan, rate: clients.rate)
     (self.title, self.steps, omissions) = (title, steps, clients.omissions)
     let harmful = steps.reversed().filter { !$0.fault.kind.isRestoring }
@@ -87,6 +88,11 @@ struct PikaScript: Sendable {
       let seconds = Python.seconds(.seconds(39) + clients.longestPause * 2)
       return "find_stalled_clients(\(names), \(seconds))"
     case .stuckMessages: return stuckMessages(in: queues, asking: nodes[0])
+    case .skippedOffsets:
+      if let key = queues.lazy.compactMap(droppingKey).first {
+        throw ScriptRefusal("a script cannot tell a skip from what a stream drops by its \(key)")
+      }
+      return "find_skipped_offsets(\(names), 20)"
     case .partition: return "find_partition(\(Python.list(nodes)))"
     case .crash(let crash):
       guard let mark = crash.mark else { throw ScriptRefusal("the crash report names no function") }

@@ -30,6 +30,8 @@ struct ScriptClients {
   private let plan: TestPlan
   private let nodes: [NodeID]
   private let defaults: QueueDefaults
+  /// Whether the readers of streams resume at their offsets and fail over, as Stoat's own do.
+  private let tracksOffsets: Bool
   private var clients: [Client] = []
   /// Messages per second, over all publishers.
   private(set) var rate = 0.0
@@ -39,9 +41,12 @@ struct ScriptClients {
   private(set) var omissions: [String] = []
 
   /// Only `nodes` get clients.
-  init(_ plan: TestPlan, on nodes: [NodeID], defaults: QueueDefaults) throws(ScriptRefusal) {
+  init(_ plan: TestPlan, on nodes: [NodeID], defaults: QueueDefaults, tracksOffsets: Bool = false)
+    throws(ScriptRefusal)
+  {
     (self.plan, self.nodes) = (plan, nodes)
     self.defaults = defaults
+    self.tracksOffsets = tracksOffsets
     guard plan.application == nil, let planned = plan.clients else {
       throw ScriptRefusal("the run's clients are your own programs or workload")
     }
@@ -63,7 +68,10 @@ struct ScriptClients {
       ("shared connections", planned.contains { $0.connectionOwner != nil }),
       ("bursts", traffic.contains { $0.bursts != nil }),
       ("resends", traffic.contains(where: \.resendsUnconfirmed)),
-      ("failover to other nodes", traffic.contains(where: \.failsOver)),
+      (
+        tracksOffsets ? "failover of publishers" : "failover to other nodes",
+        traffic.contains(where: \.failsOver)
+      ),
       ("transient messages", traffic.contains(where: \.isTransient)),
       ("automatic acks", traffic.contains(where: \.acknowledgesAutomatically)),
     ].filter(\.1).map(\.0)
@@ -105,6 +113,10 @@ struct ScriptClients {
     switch consumption.supply {
     case .get(let pause):
       let call = Call(work: "poll", options: ["pause=\(Python.seconds(pause))", hold])
+      clients.append(Client(call: call, plain: call, queue: id, node: node))
+    case .push(let prefetch) where tracksOffsets && queue(id).kind.isLog:
+      var call = Call(work: "read_stream", options: ["prefetch=\(prefetch)"])
+      if !client.failoverNodes.isEmpty { call.options.append("failover=" + Python.list(nodes)) }
       clients.append(Client(call: call, plain: call, queue: id, node: node))
     case .push(let prefetch):
       let answers = consumption.answers

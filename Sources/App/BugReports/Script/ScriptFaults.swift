@@ -139,7 +139,8 @@ extension ScriptFaults {
     case .cutLink: cut(Self.links(between: names, names), by: step)
     case .cutClients: cut(Self.links(between: names, [Self.clients]), by: step)
     case .heal(let earlier): heal(earlier)
-    case .resetClients: reset(Self.links(between: names, [Self.clients]), by: id)
+    // If the node dropped a connection first, a client that only receives would not notice.
+    case .resetClients: reset(names.map { Drop(from: $0, to: Self.clients) }, by: id)
     case .resetLinks(_, let options):
       reset(Self.links(between: names, options[.peers] == .targets ? names : all), by: id)
     case .kill, .killForever: stop(step, with: "KILL")
@@ -152,8 +153,20 @@ extension ScriptFaults {
       if step.fault.kind == .restart { restore(nodes, by: .start, finishedAt: step.ended) }
     case .pause: stop(step, with: "STOP")
     case .start, .resume, .revive: restore(nodes, by: step.fault.kind, finishedAt: step.ended)
+    case .atCall: arm(step)
     default: try operate(step)
     }
+  }
+
+  /// The node acts by itself at the call, which may take longer to come than in the run.
+  private mutating func arm(_ step: InjectedFault) {
+    guard var trap = CallTrap(step.fault, step: step.id) else { return }
+    trap.timeout = max(trap.timeout, .seconds(180))
+    let arguments = "\(trap.function.term), \(trap.action.rawValue), \(trap.erlangOptions)"
+    add("failpoint(\"\(step.nodes[0])\", \(Python.text(arguments)))", of: step.id)
+    let line = "assert within(60, lambda: was_called(\"\(trap.label)\")), \"no such call came\""
+    milestones.append(Milestone(due: step.began + step.waitForCall, line: line, owner: step.id))
+    if trap.action == .kill { active.append(Active(step: step, nodes: step.nodes)) }
   }
 
   /// What an operator does with RabbitMQ's tools.
@@ -253,6 +266,9 @@ extension ScriptFaults {
         run(Self.commands(of: .drain).end, on: node, of: id)
       }
       for node in restored where kind == .start {
+        if fault.step.fault.kind == .killAtCall {
+          run("while kill -0 $(cat \(node).pid) 2>/dev/null; do sleep 0.2; done", on: node, of: id)
+        }
         run("rabbitmq-server >>log/\(node).out 2>&1 &", on: node, of: id)
         milestones.append(Milestone(due: finishedAt, line: Self.boot(of: node), owner: id))
       }

@@ -7,7 +7,7 @@ import Operations
 struct StepEvidence {
   private var byStep: [FaultID: FaultEvidence] = [:]
 
-  /// Of the figures, only `queues` is read. Lines without evidence are skipped.
+  /// Of the figures, only `queues` and `before` are read. Lines without evidence are skipped.
   init(faultsFile text: String) {
     for line in text.textLines {
       guard let record = try? JSONReader(JSONValue(parsing: line), path: "faults.jsonl"),
@@ -15,10 +15,11 @@ struct StepEvidence {
         let evidence = try? record.member("evidence")
       else { continue }
       let figures = ((try? evidence.array("figures")) ?? []).compactMap { figure -> FaultFigure? in
-        guard (try? figure.string("name")) == "queues",
+        let names: [String: FaultFigure.Name] = ["queues": .queues, "before": .before]
+        guard let name = (try? figure.string("name")).flatMap({ names[$0] }),
           let value: Int64 = try? figure.integer("value")
         else { return nil }
-        return FaultFigure(.queues, value)
+        return FaultFigure(name, value)
       }
       byStep[FaultID(step)] = FaultEvidence(figures: figures)
     }
@@ -28,4 +29,6 @@ struct StepEvidence {
   func exists(for step: FaultID) -> Bool { byStep[step] != nil }
 
   func crashedQueue(of step: FaultID) -> QueueID? { byStep[step]?.crashedQueue }
+
+  func waitForCall(of step: FaultID) -> Duration { byStep[step]?.waitForCall ?? .zero }
 }

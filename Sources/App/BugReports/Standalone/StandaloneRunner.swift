@@ -18,7 +18,9 @@ struct StandaloneFiles: Sendable {
     let names = (1...nodes).map { "n\($0)" }.joined(separator: " ")
     let shell = String(cString: stoat_reproduction_shell())
       .replacing("nodes=(n1 n2 n3)", with: "nodes=(\(names))")
-    return [("run.sh", shell), ("reproduce.py", script)] + settings.files
+    let modules = [NodeModule.failpoint].filter { script.contains($0.name + ":") }
+    return [("run.sh", shell), ("reproduce.py", script)] + modules.map { ($0.fileName, $0.source) }
+      + settings.files
   }
 
   func write(to directory: String) throws {

@@ -57,8 +57,9 @@ struct DraftRun: Sendable {
     }
     var result = DraftResult(checked)
     result.findings.removeAll { overrides.waives($0.signature) }
-    result.findings = Triage(checked.run, plan: spec.plan).apply(to: result.findings)
     let directory = RunDirectory(existing: checked.run.identity.directory)
+    result.findings = Triage(checked.run, plan: spec.plan, in: directory.path).apply(
+      to: result.findings)
     do {
       result.situations = try await onOwnThread { try Situations(ofRun: directory) }
     } catch {

@@ -66,7 +66,8 @@ package struct SearchSettings: Sendable {
     parts.append(target.kinds.map { $0.rawValue }.sorted())
     parts.append(target.workloads.map { $0.name })
     // The corpora of earlier releases, which lacked these faults, stay in use.
-    parts.append(target.faults.filter { !$0.has(.killsErlangProcess) }.map { $0.rawValue })
+    parts.append(
+      target.faults.filter { !$0.staysInsideNode && $0 != .killAtCall }.map { $0.rawValue })
     parts.append(target.partitionModes.map { $0.rawValue })
     parts.append(sizes.map { "\($0 ?? -1)" } + ["\(netTick)"])
     parts.append(files.map { $0.lastPathName })

@@ -28,7 +28,7 @@ package struct FailingRun: Sendable {
   /// Its findings, with their crashes and known matches.
   package var triaged: DraftResult {
     var found = DraftResult(result)
-    found.findings = Triage(result.run, plan: plan).apply(to: found.findings)
+    found.findings = Triage(result.run, plan: plan, in: directory).apply(to: found.findings)
     return found
   }
 

@@ -5,6 +5,7 @@ import Environment
 import Generation
 import Harness
 import Judging
+import Operations
 import Scenarios
 
 /// One search: repeats the original, reduces it in rounds of trials, and repeats the result.
@@ -13,6 +14,8 @@ struct ShrinkSearch {
   private static let errorLimit = 6
   /// The seeds that are tried if the original seed does not fail in the simulator.
   private static let seedLimit = 500
+
+  private static let maxFrames = 4
 
   private let pool: RunPool
   private let system: SystemSpec
@@ -56,6 +59,7 @@ struct ShrinkSearch {
   mutating func run() async -> ShrinkResult {
     if isSimulated || !startsWithEdits { await repeatBest(min(pool.size, finalRuns)) }
     if isSimulated, !result.isReproduced { await searchSeeds() }
+    if isIntermittent, !isSimulated { await holdFrames() }
     if result.isReproduced || !isSimulated { await reduce() }
     while result.repetitions < finalRuns, stopReason == nil, isSimulated || remaining > roundTime {
       let count = min(pool.size, finalRuns - result.repetitions)
@@ -126,6 +130,27 @@ struct ShrinkSearch {
   private mutating func replaceResult(with draft: ScenarioDraft) {
     (result.draft, result.repetitions, result.failedRepetitions) = (draft, 0, 0)
     observe(.shrunk(draft, trials: result.trials))
+  }
+
+  /// A crash that stays away is often a race, which a delay in one of its frames makes likely.
+  private mutating func holdFrames() async {
+    guard let crash = result.target.crash, let node = crash.node else { return }
+    var cases = crash.frames.prefix(Self.maxFrames).compactMap { frame in
+      ErlangFunction(frame).flatMap { reducer.best.holding($0, on: node) }
+    }[...]
+    while !cases.isEmpty, stopReason == nil, hasTimeForRound, remaining > budget / 2 {
+      let batch = Array(cases.prefix(pool.size))
+      cases = cases.dropFirst(batch.count)
+      let runs = await round(
+        batch.map { DraftRun(draft: impatient($0.draft), seed: result.seed, system: system) })
+      let winner = report(runs).firstIndex(of: true)
+      for (index, run) in runs.enumerated() where index != winner {
+        await pool.discard(run.directory)
+      }
+      guard let winner else { continue }
+      reducer = Reducer(batch[winner], seed: result.seed, mode: .intermittent)
+      return await accept(runs[winner])
+    }
   }
 
   private mutating func reduce() async {

@@ -1,3 +1,4 @@
+import Environment
 import Judging
 import Operations
 
@@ -9,11 +10,13 @@ struct CrashReport: Hashable, Sendable {
 
   /// The innermost function of the broker on the stack; its process if the stack has none.
   let frame: String
+  /// All functions of the broker on the stack, innermost first.
+  let frames: [String]
   /// The exit reason, without its deeper terms.
   let reason: String
   let entry: String
   private let crash: BrokerCrash
-  private let node: NodeID?
+  let node: NodeID?
   /// The test queues that the entry names.
   private let queues: [String]
   /// Those whose churned queues it names.
@@ -34,7 +37,8 @@ struct CrashReport: Hashable, Sendable {
     time = event.detail.firstMatch(of: #/\d\d:\d\d:\d\d\.\d+/#)?.output.split(separator: ":")
       .reduce(0) { $0 * 60 + (Double($1) ?? 0) }
     let error = event.detail.firstMatch(of: #/(?:exception [a-z]+|with reason): (.+)/#)?.output.1
-    frame = error.flatMap(Self.brokerFrame) ?? String(crash.process.prefix { $0 != ":" })
+    frames = error.map(Self.brokerFrames) ?? []
+    frame = frames.first ?? String(crash.process.prefix { $0 != ":" })
     reason = error.map(BrokerCrash.outline) ?? crash.reason
   }
 
@@ -88,21 +92,20 @@ struct CrashReport: Hashable, Sendable {
   }
 
   /// Erlang prints a frame as `{module,function,arity,[…]}` or `module:function/arity`.
-  private static func brokerFrame(in text: Substring) -> String? {
+  private static func brokerFrames(in text: Substring) -> [String] {
     let frames =
       #/
       \{(\w+),\s*([\w'\/-]+),\s*(\d+),\s*\[\{file
       | ,\s*\[\{(\w+),\s*(\w+),\s*\[
       | (?:matching|function|from|in)\s+(\w+):('[^']+'|\w+)(?:\/(\d+))?
       /#
-    for match in text.matches(of: frames) {
+    return text.matches(of: frames).compactMap { match in
       let parts = match.output
       guard let module = parts.1 ?? parts.4 ?? parts.6,
         let function = parts.2 ?? parts.5 ?? parts.7,
         brokerModules.contains(where: { module == $0 || module.hasPrefix($0 + "_") })
-      else { continue }
+      else { return nil }
       return "\(module):\(function)" + ((parts.3 ?? parts.8).map { "/" + $0 } ?? "")
-    }
-    return nil
+    }.uniqued()
   }
 }

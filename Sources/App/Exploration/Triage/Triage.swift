@@ -3,14 +3,19 @@ import Workloads
 import Harness
 import Judging
 import Operations
+import Store
 
 /// Makes one finding of a crash and the crashes that it caused, and looks each finding up in the
 /// track record. Signatures stay as they are, because nightly stores identify findings by them.
 struct Triage {
   private let run: RunResult
   private let plan: TestPlan
+  private let directory: RunDirectory
+  private let states: StateEvidence
 
-  init(_ run: RunResult, plan: TestPlan) {
+  init(_ run: RunResult, plan: TestPlan, in path: String) {
+    directory = RunDirectory(existing: path)
+    states = StateEvidence(in: directory, of: plan.nodes)
     self.run = run
     self.plan = plan
   }
@@ -89,6 +94,11 @@ struct Triage {
       }
   }
 
+  private func witnesses(of guarantee: Guarantee, in names: [String]) -> [Witness] {
+    run.queues.filter { names.contains($0.description.name) }
+      .flatMap { $0.finding(guarantee)?.witnesses ?? [] }
+  }
+
   private func holds(_ condition: KnownBug.Condition, for names: [String], crash: CrashReport?)
     -> Bool
   {
@@ -121,6 +131,16 @@ struct Triage {
     case .noCrash: return crash == nil
     case .divergentCommands: return tracesAllow(.firstDifferentCommand, in: names)
     case .divergentStates: return tracesAllow(.firstDifferentState, in: names)
+    case .state(let sign):
+      return queues.isEmpty || queues.contains { states.allows(sign, in: $0.id) }
+    case .requiredState(let sign): return queues.contains { states.has(sign, in: $0.id) }
+    case .lateConfirms:
+      let lost = witnesses(of: .atLeastOnce, in: names).compactMap(\.message)
+      guard !lost.isEmpty, let signs = try? StreamSigns(in: directory) else { return true }
+      return lost.allSatisfy(signs.confirmedLate.contains)
+    case .skipAtSubscription:
+      guard let signs = try? StreamSigns(in: directory) else { return true }
+      return witnesses(of: .noSkips, in: names).map(\.to).allSatisfy(signs.firstDeliveries.contains)
     case .stall(let symptoms): return !stalls(of: names).isDisjoint(with: symptoms)
     }
   }

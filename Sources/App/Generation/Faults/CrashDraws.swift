@@ -9,7 +9,7 @@ struct CrashDraws {
   private static let percentOfRuns = 90
   private static let shortestSchedule = 45_000
   /// With the other steps, they stay within what a scenario file may have.
-  private static let mostSteps = 120
+  private static let mostSteps = 120 - FailpointDraws.maxEpisodes
 
   private let kinds: [FaultKind]
   private let end: Int
@@ -19,7 +19,8 @@ struct CrashDraws {
     draws = Draws(seed: seed, stream: .crashes)
     end = max(Self.shortestSchedule, draft.steps.map(\.trigger.latest.inMilliseconds).max() ?? 0)
     let possible = target.faults.filter { kind in
-      kind.has(.killsErlangProcess) && kind.form.fewestNodes <= draft.nodes
+      kind.has(.killsErlangProcess) && !kind.has(.waitsForCall)
+        && kind.form.fewestNodes <= draft.nodes
         && kind.form.queues.allSatisfy(draft.kinds.contains)
     }
     // The user may have allowed nothing else.

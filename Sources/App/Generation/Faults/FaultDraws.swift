@@ -48,7 +48,7 @@ struct FaultDraws {
     _ kind: FaultKind, to draft: ScenarioDraft, restart: OperatorRestart
   ) -> Bool {
     let form = kind.form
-    guard !kind.isRestoring, !kind.destroysData, !kind.has(.killsErlangProcess),
+    guard !kind.isRestoring, !kind.destroysData, !kind.staysInsideNode, !kind.has(.waitsForCall),
       form.fewestNodes <= draft.nodes, form.queues.allSatisfy({ draft.kinds.contains($0) })
     else { return false }
     switch kind {
@@ -150,7 +150,7 @@ struct FaultDraws {
 
   private func parameter(_ kind: FaultParameter.Kind?, _ draws: inout Draws) -> FaultParameter? {
     switch kind {
-    case nil, .step, .program: return nil
+    case nil, .step, .program, .function: return nil
     case .queues: return .queues(draws.pick(queueKinds.filter(\.isReplicated)))
     case .mirroring: return .mirroring(draws.mirroring(nodes: nodes))
     case .conditions: return .conditions(conditions(&draws))

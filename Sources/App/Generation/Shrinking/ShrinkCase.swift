@@ -101,6 +101,23 @@ package struct ShrinkCase: Shrinkable {
     return fits ? result : nil
   }
 
+  /// The case with a step that delays the callers of a function around the time of its crash.
+  package func holding(_ function: ErlangFunction, on node: NodeID) -> ShrinkCase? {
+    let crash = min(observation.violationTime ?? draft.load, draft.load).inWholeMilliseconds
+    let start = max(.zero, crash - .seconds(10))
+    let length = crash - start + .seconds(5)
+    let options = FaultOptions().setting(.holdTime, to: .milliseconds(200))
+      .setting(.callTimeout, to: length).setting(.repeatTime, to: length)
+    var held = draft
+    held.steps.append(
+      FaultStep(
+        id: FaultID(UInt32(draft.steps.count)), trigger: .at(start),
+        fault: .atCall(.hold, .node(node), function, options),
+        isOptional: draft.steps.contains(where: \.isOptional)))
+    guard target.faults.contains(.holdAtCall), isValid(held) else { return nil }
+    return ShrinkCase(held, observation: observation, target: target, isValid: isValid)
+  }
+
   private var brokenRules: Int { Survivability.violations(of: draft, on: target).count }
 
   private mutating func apply(_ edit: Edit) {

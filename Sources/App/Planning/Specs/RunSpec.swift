@@ -36,10 +36,11 @@ package struct RunSpec: Hashable, Sendable, JSONRecord {
   /// The plans in the order in which they run.
   package var plans: [TestPlan] { [control, plan].compactMap(\.self) }
 
-  /// The contents of spec.json. It holds no credentials. A traced run has version 2, which a
-  /// release that would ignore its traces refuses.
+  /// The contents of spec.json. It holds no credentials. A run with traces or failpoints has
+  /// version 2, which a release without them refuses.
   package static let codec: JSONCodec<Self> = JSONCodec { spec in
-    format(version: spec.system.tracesReplicas ? 2 : 1).write(spec)
+    format(version: spec.system.tracesReplicas || spec.plan.schedule.hasFailpoints ? 2 : 1).write(
+      spec)
   } read: { reader in
     try format(version: reader.value["version"] == 2 ? 2 : 1).read(reader)
   }

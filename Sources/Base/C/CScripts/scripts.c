@@ -66,6 +66,14 @@ static const unsigned char trace_module[] = {
 #embed "../../../Cluster/Systems/RabbitMQ/Assets/stoat_trace.erl" suffix(, 0)
 };
 
+static const unsigned char failpoint_module[] = {
+#embed "../../../Cluster/Systems/RabbitMQ/Assets/stoat_failpoint.erl" suffix(, 0)
+};
+
+static const unsigned char state_module[] = {
+#embed "../../../Cluster/Systems/RabbitMQ/Assets/stoat_state.erl" suffix(, 0)
+};
+
 static const unsigned char reproduction_shell[] = {
 #embed "../../../App/BugReports/Assets/run.sh" suffix(, 0)
 };
@@ -83,6 +91,8 @@ const char *stoat_migration_loader(void) { return (const char *)migration_loader
 const char *stoat_migration_modules(void) { return (const char *)migration_modules; }
 const char *stoat_settings_check(void) { return (const char *)settings_check; }
 const char *stoat_trace_module(void) { return (const char *)trace_module; }
+const char *stoat_failpoint_module(void) { return (const char *)failpoint_module; }
+const char *stoat_state_module(void) { return (const char *)state_module; }
 const char *stoat_debian_script(void) { return (const char *)debian_script; }
 const char *stoat_dashboard_style(void) { return (const char *)dashboard_style; }
 const char *stoat_dashboard_script(void) { return (const char *)dashboard_script; }

@@ -226,7 +226,9 @@ extension RabbitMQConfiguration {
           workingDirectory: data, output: places.outputFile(of: node)),
         directories: [places.configDirectory(of: node), places.logDirectory(of: node), data],
         log: layout.logFile(of: node), service: places.service(of: node))
-      if tracesReplicas { programs[node]?.daemon.environment.merge(TraceModule.environment) { $1 } }
+      if tracesReplicas {
+        programs[node]?.daemon.environment.merge(RabbitMQSystem.traceEnvironment) { $1 }
+      }
       guard !clockLibraries.isEmpty else { return }
       let variables = FakeClock.environment(
         library: clockLibraries[places.sitePlace(of: node)], file: places.clockFile(of: node))

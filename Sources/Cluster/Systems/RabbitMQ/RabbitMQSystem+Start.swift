@@ -69,8 +69,8 @@ extension RabbitMQSystem {
     for file in configuration.files(of: node) {
       try await host.write(file.text, to: "\(config)/\(file.name)", mode: 0o600)
     }
-    if options.tracesReplicas {
-      try await host.write(TraceModule.source, to: "\(config)/\(TraceModule.fileName)", mode: 0o600)
+    for module in [NodeModule.failpoint, .state] + (options.tracesReplicas ? [.trace] : []) {
+      try await host.write(module.source, to: "\(config)/\(module.fileName)", mode: 0o600)
     }
     if options.fakesClocks { try await setClock(of: node, to: ClockSkew()) }
     // Erlang refuses a cookie that others may read.

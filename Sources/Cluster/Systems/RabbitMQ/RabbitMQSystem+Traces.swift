@@ -1,27 +1,17 @@
-import CScripts
 package import Environment
 import Harness
 import Hosts
 package import Operations
 import SystemControl
 
-/// How Assets/stoat_trace.erl gets into a node.
-enum TraceModule {
-  static let fileName = "stoat_trace.erl"
-  static var source: String { String(cString: stoat_trace_module()) }
-
-  /// Runs before RabbitMQ boots. The node compiles the module once, with its own Erlang. Other
-  /// Erlang processes that the node starts must not inherit the variable.
-  static let environment = [
-    "ERL_AFLAGS": """
-    -eval 'os:unsetenv("ERL_AFLAGS"), Home = os:getenv("HOME"), Path = Home ++ "/stoat_trace", \
-    filelib:is_file(Path ++ ".beam") orelse compile:file(Path, [{outdir, Home}, deterministic]), \
-    {module, _} = code:load_abs(Path), stoat_trace:start()'
-    """
-  ]
-}
-
 extension RabbitMQSystem: ReplicaTracing {
+  /// Starts the tracer before RabbitMQ boots. Other Erlang processes that the node starts must not
+  /// inherit the variable.
+  static let traceEnvironment = [
+    "ERL_AFLAGS":
+      "-eval 'os:unsetenv(\"ERL_AFLAGS\"), \(NodeModule.trace.loading), stoat_trace:start()'"
+  ]
+
   private static let traceTimeout = Duration.seconds(30)
   private static let tracePiece = 4 << 20
 
@@ -40,8 +30,14 @@ extension RabbitMQSystem: ReplicaTracing {
       _ = try? await call.lines(
         "stoat_trace:finish()", on: node, asking: "its trace", timeout: Self.traceTimeout)
     }
+    return try await takeFile("replicas.tsv", of: node)
+      + (isDown ? ReplicaTraces.downMarker : "").utf8
+  }
+
+  /// Reads and removes a file in the node's home directory.
+  func takeFile(_ name: String, of node: NodeID) async throws(SystemFailure) -> [UInt8] {
     let host = hosts[layout.places.sitePlace(of: node)].place.host
-    let path = layout.places.configDirectory(of: node) + "/replicas.tsv"
+    let path = "\(layout.places.configDirectory(of: node))/\(name)"
     var bytes: [UInt8] = []
     while bytes.count <= ReplicaTraces.maxBytes,
       let piece = try await host.read(path, from: bytes.count, limit: Self.tracePiece),
@@ -50,6 +46,6 @@ extension RabbitMQSystem: ReplicaTracing {
       bytes += piece
     }
     try await host.remove(path)
-    return bytes + (isDown ? ReplicaTraces.downMarker : "").utf8
+    return bytes
   }
 }

@@ -70,6 +70,10 @@ public struct Criteria: Hashable, Sendable {
   package var explainedLosses: [MessageID: ExemptionCount] = [:]
   /// Nil unless the run traced its replicas.
   package var traces: ReplicaTraces?
+  /// Nil unless the run measured the files of its quorum queues.
+  package var storage: [ReplicaStorage]?
+  /// With `storage`: the size of each queue's largest message, where its workload has one.
+  package var largestMessages: [QueueID: Int] = [:]
   package var rules = RulesVersion.current
 
   /// Criteria.

@@ -43,6 +43,8 @@ extension Guarantee {
   public static var replicasAgree: Guarantee { Guarantee(.replicasAgree) }
   /// The replicas of a quorum queue apply the same commands and reach the same state.
   public static var stateMachineSafety: Guarantee { Guarantee(.stateMachineSafety) }
+  /// A drained quorum queue frees its disk space, and holds no dead letters.
+  public static var diskReclaimed: Guarantee { Guarantee(.diskReclaimed) }
   /// When the leader of a mirrored queue is gone, the oldest mirror that is left leads it.
   public static var oldestPromoted: Guarantee { Guarantee(.oldestPromoted) }
   /// Once nothing moves any more every unacknowledged message is in the hands of a live session.

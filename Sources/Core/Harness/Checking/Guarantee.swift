@@ -33,6 +33,7 @@ enum BuiltInGuarantee: String, Hashable, Sendable, CaseIterable {
   case noSkips = "no-skipped-offsets"
   case routing = "binding-routes"
   case stateMachineSafety = "state-machine-safety"
+  case diskReclaimed = "disk-reclaimed"
 }
 
 extension BuiltInGuarantee {
@@ -69,6 +70,7 @@ extension BuiltInGuarantee {
     case .noSkips: .noSkips
     case .routing: .routing
     case .stateMachineSafety: .stateMachineSafety
+    case .diskReclaimed: .diskReclaimed
     }
   }
 }
@@ -247,6 +249,14 @@ extension GuaranteeFacts {
       "The replicas diverged: they applied different commands or reached different states.",
     excerpt: ExcerptRules(
       .none, reducing: .nothing("its evidence is in the traces, not in the history"),
+      keeps: .faults))
+
+  fileprivate static let diskReclaimed = GuaranteeFacts(
+    promise: "a drained quorum queue frees its disk space, and holds no dead letters",
+    needs: "more than 16 MiB of messages, on RabbitMQ nodes that Stoat starts",
+    violation: "The queue kept disk space or dead letters after the drain.",
+    excerpt: ExcerptRules(
+      .none, reducing: .nothing("its evidence is in storage.json, not in the history"),
       keeps: .faults))
 
   fileprivate static let oldestPromoted = GuaranteeFacts(

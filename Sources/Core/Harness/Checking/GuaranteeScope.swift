@@ -11,7 +11,7 @@ extension Guarantee {
     switch self {
     case .deadLetters: queue.deadLetters != nil
     case .oldestPromoted: queue.kind == .mirrored
-    case .stateMachineSafety: queue.kind == .quorum
+    case .stateMachineSafety, .diskReclaimed: queue.kind == .quorum
     case .queueLifecycle: queue.isChurnTemplate
     case .routing: queue.isRoutingTemplate
     case .stableOffsets, .noSkips: queue.isStream

@@ -77,6 +77,8 @@ package enum Fault: Hashable, Sendable {
   case program(ProgramFault, number: Int, FaultOptions)
   /// Kill one Erlang process inside the target.
   case crash(ErlangProcess, FaultTarget)
+  /// Wait until a process of the target calls a function, and act on it or on its node.
+  case atCall(FailpointAction, FaultTarget, ErlangFunction, FaultOptions)
 
   /// The name in plans, histories and reports.
   package var name: String { kind.rawValue }
@@ -95,7 +97,8 @@ package enum Fault: Hashable, Sendable {
     switch self {
     case .powerLoss(_, let options), .slowDisk(_, let options), .diskError(_, let options),
       .clockJump(_, let options), .clockStrobe(_, let options), .corruptFile(_, let options),
-      .wipe(_, let options), .resetLinks(_, let options), .program(_, _, let options):
+      .wipe(_, let options), .resetLinks(_, let options), .program(_, _, let options),
+      .atCall(_, _, _, let options):
       options
     default: FaultOptions()
     }
@@ -147,6 +150,8 @@ package enum Fault: Hashable, Sendable {
     case .program(.stop, let number, _): (.stopProgram, nil, .program(number))
     case .program(.pause, let number, _): (.pauseProgram, nil, .program(number))
     case .crash(let process, let target): (process.fault, target, nil)
+    case .atCall(let action, let target, let function, _):
+      (action.fault, target, .function(function))
     }
   }
 }

@@ -91,6 +91,8 @@ package enum FaultParameter: Hashable, Sendable {
   case step(FaultID)
   /// The program that is interrupted, counted from 1.
   case program(Int)
+  /// The function at whose call a failpoint acts.
+  case function(ErlangFunction)
 
   /// The kinds by the name of their member, in plans and in scenarios.
   package enum Kind: String, Hashable, Sendable, CaseIterable {
@@ -104,6 +106,8 @@ package enum FaultParameter: Hashable, Sendable {
     case step
     /// The program that is interrupted.
     case program
+    /// The function at whose call a failpoint acts.
+    case function
 
     /// Whether it has to be there.
     package var isRequired: Bool { self != .step }
@@ -117,6 +121,7 @@ package enum FaultParameter: Hashable, Sendable {
     case .queues: .queues
     case .step: .step
     case .program: .program
+    case .function: .function
     }
   }
 }
@@ -174,7 +179,7 @@ extension FaultForm {
       switch parameter {
       case nil: make(nil)
       case .step(let step): make(step)
-      case .conditions, .mirroring, .queues, .program: nil
+      case .conditions, .mirroring, .queues, .program, .function: nil
       }
     }
   }
@@ -222,6 +227,18 @@ extension FaultForm {
       return .program(fault, number: number, options)
     }
     return form.option(.downtime).with(.interruptsProgram)
+  }
+
+  /// A failpoint on one node.
+  static func atCall(_ action: FailpointAction, endedBy: FaultKind? = nil, tries: Trouble...)
+    -> FaultForm
+  {
+    let form = FaultForm(aim: .one, parameter: .function, endedBy: endedBy, tries: tries) {
+      target, parameter, options in
+      guard let target, case .function(let function)? = parameter else { return nil }
+      return .atCall(action, target, function, options)
+    }
+    return form.option(.callTimeout).with(.needsRabbitMQ, .waitsForCall)
   }
 
   /// The row with one more option.

@@ -111,6 +111,12 @@ package enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case crashCoordinator = "crash-coordinator"
   /// A channel is killed.
   case crashChannel = "crash-channel"
+  /// The callers of a function are suspended for a time.
+  case holdAtCall = "hold-at-call"
+  /// The first caller of a function is killed.
+  case crashAtCall = "crash-at-call"
+  /// A node is killed when one of its processes calls a function.
+  case killAtCall = "kill-at-call"
 }
 
 extension FaultKind {
@@ -167,6 +173,10 @@ extension FaultKind {
     case .crashStreamWriter: .crashing(.streamWriter)
     case .crashCoordinator: .crashing(.streamCoordinator)
     case .crashChannel: .crashing(.channel)
+    case .holdAtCall: .atCall(.hold).option(.holdTime).option(.repeatTime)
+    case .crashAtCall:
+      .atCall(.crash, tries: .processCrashes).with(.killsErlangProcess, .stopsReplicas)
+    case .killAtCall: .atCall(.kill, endedBy: .start, tries: .kills).with(.killsProcess)
     }
   }
 
@@ -191,8 +201,7 @@ extension FaultKind {
     case .oneWay:
       "Blocks the target's outgoing traffic; the reverse direction stalls after 0.2 s, as "
         + "TCP would"
-    case .oneWayStream:
-      "Like `one-way`, but the reverse direction keeps flowing, which only a proxy can do"
+    case .oneWayStream: "Like `one-way`, but the reverse direction flows, which needs a proxy"
     case .cutClients: "Partitions the target from its clients"
     case .slowLinks:
       "Applies `conditions`: `delay`, `jitter`, `loss`, `bytes-per-second`, or `stall-every` with "
@@ -210,8 +219,7 @@ extension FaultKind {
     case .resume: "Sends SIGCONT"
     case .setMirroring: "Applies a new `mirroring` policy"
     case .synchronise: "Synchronises mirrors"
-    case .transferLeader:
-      "Makes the target lead the `mirrored`, `quorum` or `stream` queues, as `queues` says"
+    case .transferLeader: "Makes the target lead the `queues`: `mirrored`, `quorum` or `stream`"
     case .powerLoss: "Kills the target as `kill-host` does, and drops or tears what is `unsynced`"
     case .slowDisk: "Delays each sync by `sync-delay` and each write by `write-delay`, at most 60 s"
     case .diskFull: "Fails whatever needs space with ENOSPC"
@@ -250,6 +258,9 @@ extension FaultKind {
     case .crashStreamWriter: "Kills the writer of one stream"
     case .crashCoordinator: "Kills the target's member of the stream coordinator"
     case .crashChannel: "Kills one channel, which closes its connection"
+    case .holdAtCall: "Suspends a caller of `function` for `hold-for`; more during `repeat-for`"
+    case .crashAtCall: "Kills the first process that calls `function` within `timeout`"
+    case .killAtCall: "Suspends the first caller of `function`, and sends SIGKILL to its node"
     }
   }
 }

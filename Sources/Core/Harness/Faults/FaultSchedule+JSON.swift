@@ -1,4 +1,4 @@
-import CanonicalJSON
+package import CanonicalJSON
 import Operations
 
 extension FaultSchedule {
@@ -99,6 +99,7 @@ private struct StepCodec {
       case .queues(let kind): .string(kind.rawValue)
       case .step(let step): earlierStep.write(step)
       case .program(let number): .integer(Int64(number))
+      case .function(let function): .string(function.description)
       }
     } read: { reader in
       switch kind {
@@ -107,6 +108,7 @@ private struct StepCodec {
       case .queues: try .queues(reader.choice())
       case .step: try .step(earlierStep.read(reader))
       case .program: try .program(reader.integer(in: 1...ApplicationPlan.mostPrograms))
+      case .function: try .function(ErlangFunction(reader))
       }
     }
   }
@@ -126,6 +128,15 @@ private struct StepCodec {
       packets: PacketConditions(
         lost: share("lost_permille", \.lost), doubled: share("doubled_permille", \.doubled),
         reordered: share("reordered_permille", \.reordered)))
+  }
+}
+
+extension ErlangFunction {
+  package init(_ reader: JSONReader) throws(JSONError) {
+    guard let function = ErlangFunction(try reader.string()) else {
+      throw reader.mismatch(expected: Self.syntax)
+    }
+    self = function
   }
 }
 

@@ -32,6 +32,8 @@ package enum FaultTrait: Hashable, Sendable {
   case interruptsProgram
   /// It kills one process inside a node that keeps running.
   case killsErlangProcess
+  /// It is a failpoint: it begins when a process calls a function.
+  case waitsForCall
 }
 
 // Checkers, generators and reports ask these questions instead of listing kinds, so a new kind gets
@@ -65,8 +67,12 @@ extension FaultKind {
   package var isConfinedToTarget: Bool { has(.confinedToTarget) || stopsNode || startsNode }
   /// Whether it changes a node's process or role, so that two of them on one node would collide.
   package var operatesOnNode: Bool {
-    endedBy != .heal && !tries(anyOf: .partitions, .lostClients, .processCrashes)
+    endedBy != .heal && !tries(anyOf: .partitions, .lostClients) && !staysInsideNode
   }
+  /// Whether it kills or suspends single processes of a node that keeps running.
+  package var staysInsideNode: Bool { has(.killsErlangProcess) || self == .holdAtCall }
+  /// Whether it does that, and cannot kill the process of a classic or mirrored queue.
+  package var sparesClassicProcesses: Bool { staysInsideNode && self != .crashAtCall }
   /// Whether the target's queue processes may end without a graceful shutdown of the node.
   package var mayStopQueues: Bool { killsProcess || damagesDisk || has(.stopsReplicas) }
 
@@ -98,6 +104,6 @@ extension FaultKind {
   package var stopsOrSeparatesNodes: Bool {
     mayStopQueues || interruptsNode || disconnectsPeers || self == .setMirroring
   }
-  /// Whether it does that to classic and mirrored queues, whose processes no fault kills alone.
-  package var disturbsClassicQueues: Bool { stopsOrSeparatesNodes && !has(.killsErlangProcess) }
+  /// Whether it does that to classic and mirrored queues.
+  package var disturbsClassicQueues: Bool { stopsOrSeparatesNodes && !sparesClassicProcesses }
 }

@@ -12,7 +12,7 @@ package struct ApplicationPlan: Hashable, Sendable, JSONRecord {
   package static let fewestMessages = 10
   /// What a recording can show about the broker.
   package static let guarantees: [Guarantee] = [
-    .atLeastOnce, .eventualDrain, .cleanLogs, .clusterRecovers,
+    .diskReclaimed, .atLeastOnce, .eventualDrain, .cleanLogs, .clusterRecovers,
   ]
 
   /// Shell commands.

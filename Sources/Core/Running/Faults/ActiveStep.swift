@@ -12,6 +12,8 @@ struct ActiveStep: Sendable {
   /// Such a step's link and disk faults are verified by the state of the links and disks, whether
   /// or not traffic has hit them yet, and another step may interrupt its boot.
   var isOptionalOrRepair = false
+  /// Nil unless the step is a failpoint.
+  var sprungTrap: SprungTrap?
 
   /// Waits for nodes to boot. An optional step stops waiting when another step kills one of them.
   func awaitBoot(of nodes: [NodeID], _ processes: any ProcessFaults) async throws(SystemFailure) {

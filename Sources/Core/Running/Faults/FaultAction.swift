@@ -83,6 +83,7 @@ extension ActiveStep {
     case .program(let fault, let number, _):
       InterruptProgram(step: self, fault: fault, number: number)
     case .crash(let process, _): CrashProcess(step: self, process: process)
+    case .atCall: ActAtCall(step: self)
     }
   }
 }

@@ -91,6 +91,11 @@ struct StepRunner: Sendable {
   // MARK: Choosing the target
 
   private func runRequired() async {
+    if step.fault.kind == .start {
+      for kill in state.current.pendingKills where kill < step.id {
+        await state.waitUntilActed(kill)
+      }
+    }
     state.update { $0.trigger(step.id) }
     let nodes = await RequiredTarget(of: active(), triggers: injector.triggers).resolve()
     state.update { $0[step.id]?.resolve(to: nodes) }
@@ -100,25 +105,49 @@ struct StepRunner: Sendable {
     if let gone = nodes.first(where: { cluster.lost.contains($0) }) {
       return fail(on: nodes, because: "an earlier step has killed \(gone) forever")
     }
+    var active = active()
+    if let trap = CallTrap(step.fault, step: step.id) {
+      do throws(SystemFailure) {
+        active.sprungTrap = try await SprungTrap(trap, on: nodes[0], in: cluster)
+      } catch {
+        return fail(on: nodes, because: error.description)
+      }
+    }
     state.update { $0.begin(step, on: nodes, at: clock.now()) }
-    await inject(active(), on: nodes)
+    await inject(active, on: nodes)
   }
 
   private func runOptional() async {
     var optional = OptionalStep(active(), triggers: injector.triggers)
     do throws(OptionalStep.Skip) {
       let choice = try await optional.choose()
+      var claimed = active(isOptionalOrRepair: true)
+      claimed.cluster.queues = choice.queues
+      if let trap = CallTrap(step.fault, step: step.id) {
+        claimed.sprungTrap = try await spring(trap, on: choice.targets[0])
+      }
       let isClaimed =
         !Task.isCancelled
         && state.update {
           $0.claim(step, on: choice.targets, inspected: choice.inspected, at: clock.now())
         }
-      guard isClaimed else { throw OptionalStep.Skip("another step began at the same time") }
-      var claimed = active(isOptionalOrRepair: true)
-      claimed.cluster.queues = choice.queues
+      guard isClaimed else {
+        if let sprung = claimed.sprungTrap { await sprung.release() }
+        throw OptionalStep.Skip("another step began at the same time")
+      }
       await inject(claimed, on: choice.targets)
     } catch {
       if Task.isCancelled { abandon() } else { skip(because: error.reason) }
+    }
+  }
+
+  private func spring(_ trap: CallTrap, on node: NodeID) async throws(OptionalStep.Skip)
+    -> SprungTrap
+  {
+    do throws(SystemFailure) {
+      return try await SprungTrap(trap, on: node, in: cluster)
+    } catch {
+      throw OptionalStep.Skip(error.description)
     }
   }
 

@@ -37,6 +37,42 @@ extension ScenarioLibrary {
       - {after: 8s, fault: transfer-leader, queues: stream, target: n2}
     """,
     """
+    name: stream-skipped-offsets
+    summary: Move readers to a stream replica that lags, and delay them while it catches up.
+    workload: {name: queue, set: {publish-interval: 100ms}}
+    traffic: {failover: true}
+    tail: 14s
+    steps:
+      # A reader whose offset is beyond the end of the replica starts again with `next`.
+      - at: 2s
+        fault: hold-at-call
+        target: n3
+        function: "osiris_log:init_offset_reader(next, _, 2)"
+        hold-for: 9s
+      - at: 3s
+        fault: hold-at-call
+        target: n3
+        function: osiris_log:accept_chunk/2
+        hold-for: 9s
+      # The readers of n2 fail over to n3.
+      - {at: 5s, fault: reset-clients, target: n2}
+    """,
+    """
+    name: channel-late-reply
+    summary: Let a channel start the stream coordinator, then kill the coordinator.
+    nodes: 1
+    workload: {name: queue, set: {publish-interval: 100ms}}
+    require: [clean-logs]
+    tail: 4s
+    steps:
+      # This kills the supervisor that restarts the coordinator, so the coordinator stays down.
+      - {at: 2s, fault: crash-at-call, target: n1, function: "ra_server_proc:start_link/1"}
+      - {at: 3s, fault: crash-coordinator, target: n1}
+      # The channel of a new connection starts it.
+      - {at: 4s, fault: reset-clients, target: n1}
+      - {at: 11s, fault: crash-coordinator, target: n1}
+    """,
+    """
     name: stream-election
     summary: Stop the leader of a stream while readers are attached to its replicas.
     deadlines: {drain: 30s}

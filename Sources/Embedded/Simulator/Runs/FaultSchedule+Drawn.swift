@@ -109,7 +109,7 @@ private struct FaultDraws {
     case .queues: policy != nil && kinds.contains { $0 != .plain }
     case .mirroring: policy != nil
     case nil, .step, .conditions: true
-    case .program: false
+    case .program, .function: false
     }
   }
 
@@ -130,7 +130,7 @@ private struct FaultDraws {
 
   private mutating func parameter(_ kind: FaultParameter.Kind?) -> FaultParameter? {
     switch kind {
-    case nil, .step, .program: return nil
+    case nil, .step, .program, .function: return nil
     case .queues:
       guard kinds.contains(.mirrored) else { return .queues(.quorum) }
       let isQuorum = kinds.contains(.quorum) && generator.draw(below: 2) == 0

@@ -33,7 +33,7 @@ enum DocumentedExcuses {
 
   private static let harms: [(Harm, String)] = [
     (.blocking, "memory-alarm disk-alarm"),
-    (.delay, "slow-links slow-disk enable-feature-flags"),
+    (.delay, "slow-links slow-disk enable-feature-flags hold-at-call"),
     (.nothing, "clock-jump clock-strobe synchronise"),
     (
       .connection, "reset-clients cut-clients crash-channel kill-program stop-program pause-program"
@@ -43,6 +43,8 @@ enum DocumentedExcuses {
     (.otherReplica, "crash-stream-writer crash-coordinator set-mirroring"),
     (.network, "isolate bridge ring one-way one-way-stream cut-link reset-links pause drain"),
     (.node, "kill kill-host stop restart upgrade power-loss replace-node kill-forever"),
+    // The caller may be any process of the node.
+    (.node, "kill-at-call crash-at-call"),
     (.damage, "disk-full disk-error wipe corrupt-file"),
   ]
 

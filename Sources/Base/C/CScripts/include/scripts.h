@@ -22,6 +22,12 @@ const char *_Nonnull stoat_settings_check(void);
 /// The text of stoat_trace.erl in Sources/Cluster/Systems/RabbitMQ/Assets.
 const char *_Nonnull stoat_trace_module(void);
 
+/// The text of stoat_failpoint.erl, in the same folder.
+const char *_Nonnull stoat_failpoint_module(void);
+
+/// The text of stoat_state.erl, in the same folder.
+const char *_Nonnull stoat_state_module(void);
+
 /// The texts of run.sh and reproduce.py in Sources/App/BugReports/Assets.
 const char *_Nonnull stoat_reproduction_shell(void);
 const char *_Nonnull stoat_reproduction_parts(void);

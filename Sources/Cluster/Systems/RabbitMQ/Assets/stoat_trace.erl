@@ -25,8 +25,21 @@ restart() -> call(restart).
 
 %% Writes the last line, and ignores further entries.
 finish() ->
+    %% An entry shows the state that the previous one left, so each replica gets a further one.
+    Workers = [spawn_monitor(fun() -> catch collect_garbage(Server) end) || Server <- replicas()],
+    [receive {'DOWN', Monitor, _, _, _} -> ok end || {_, Monitor} <- Workers],
     Reference = erlang:trace_delivered(all),
     receive {trace_delivered, all, Reference} -> call(finish) end.
+
+replicas() ->
+    try [Server || Q <- rabbit_amqqueue:list(), {Server, _} <- [amqqueue:get_pid(Q)]]
+    catch _:_ -> []
+    end.
+
+collect_garbage(Server) ->
+    is_pid(whereis(Server)) andalso
+        ra:process_command({Server, node()}, rabbit_fifo:make_garbage_collection(),
+                           #{timeout => 2000, reply_from => local}).
 
 call(Request) ->
     Monitor = monitor(process, ?MODULE),
@@ -118,6 +131,9 @@ unwrap(Entry) -> {maps:get(ts, element(2, Entry), 0), {element(1, Entry), elemen
 describe({enqueue, Pid, Sequence, Message}, _, State) -> enqueue(Pid, Sequence, Message, State);
 describe({e, Sequence, Message, _}, Pid, State) -> enqueue(Pid, Sequence, Message, State);
 describe({requeue, _, _, _, _, Message}, _, _) -> {<<"requeue">>, identify(Message)};
+%% The most frequent command is worth a faster way to print it.
+describe({settle, Key, _} = Command, _, _) when is_integer(Key) ->
+    {<<"other">>, io_lib:write(Command, 12)};
 describe(Command, _, _) -> {<<"other">>, text(Command)}.
 
 %% The queue ignores a message that does not have its publisher's next sequence number.
@@ -135,12 +151,21 @@ identify({content, _, _, _, _, [_ | _] = Fragments}) ->
 identify(Term) when is_tuple(Term) -> iolist_to_binary([identify(E) || E <- tuple_to_list(Term)]);
 identify(_) -> <<>>.
 
-%% The indexes of the messages that the previous command took from a consumer and did not requeue.
-removed({Last, Action, Before}, Index, #state{returns = Returns} = After)
-  when Last + 1 =:= Index, Last > 1, Action =/= <<"enqueue">> ->
-    Gone = (unacked(Before) -- unacked(After)) -- lists:map(fun index/1, lqueue:to_list(Returns)),
-    lists:join($,, lists:map(fun integer_to_binary/1, Gone));
+%% The indexes of the delivered messages that the previous command removed, and the number of those
+%% that it removed from the backlog, after a plus sign.
+removed({Last, Action, Before}, Index, After) when Last + 1 =:= Index, Last > 1 ->
+    Added = if Action =:= <<"enqueue">>; Action =:= <<"requeue">> -> 1; true -> 0 end,
+    case Before#state.total + Added - After#state.total of
+        0 -> [];
+        Count ->
+            Gone = delivered(Before) -- delivered(After),
+            Unnamed = [[$+, integer_to_binary(Count - length(Gone))] || Count > length(Gone)],
+            lists:join($,, lists:map(fun integer_to_binary/1, Gone) ++ Unnamed)
+    end;
 removed(_, _, _) -> [].
+
+delivered(#state{returns = Returns} = State) ->
+    unacked(State) ++ lists:map(fun index/1, lqueue:to_list(Returns)).
 
 unacked(#state{consumers = Consumers}) ->
     [index(Message) || Consumer <- maps:values(Consumers),

@@ -45,9 +45,9 @@ extension FaultKind {
       (.linkCut, disconnectsPeers),
       (.processCrashed, has(.killsErlangProcess) && !affectsOnlyClients),
       (.leaderMoved, movesReplicas),
-      (.connectionBroken, affectsOnlyClients || self == .pause || self == .drain),
+      (.connectionBroken, affectsOnlyClients || [.pause, .drain, .crashAtCall].contains(self)),
       (.publishersBlocked, form.tries == [.alarms]),
-      (.delayed, [.slowLinks, .slowDisk, .synchronise, .enableFeatureFlags].contains(self)),
+      (.delayed, onlyDelays),
       (.clockChanged, form.tries == [.clocks]),
       (.diskFailed, damagesDisk && !killsProcess),
       (.diskDamaged, damagesDisk),
@@ -56,13 +56,19 @@ extension FaultKind {
     return table.filter(\.1).map(\.0)
   }
 
+  private var onlyDelays: Bool {
+    [.slowLinks, .slowDisk, .synchronise, .enableFeatureFlags, .holdAtCall].contains(self)
+  }
+
   private var movesReplicas: Bool {
-    has(.changesMembers) || [.setMirroring, .transferLeader, .drain].contains(self)
+    has(.changesMembers) || [.setMirroring, .transferLeader, .drain, .crashAtCall].contains(self)
   }
 
   /// The queue types that one of its effects reaches; empty for all.
   func queueTypes(reachedBy effect: FaultEffect) -> [QueueKind] {
     if has(.changesMembers) { return [.quorum, .stream] }
+    // The caller may be the only process of a classic queue.
+    if self == .crashAtCall { return [] }
     if effect == .leaderMoved, form.queues.isEmpty { return [.mirrored, .quorum, .stream] }
     return form.queues
   }

@@ -89,11 +89,14 @@ struct PlannedIncidents: Sendable {
 
   private mutating func verify(_ step: Step, by event: FaultEvent, at now: Instant) {
     guard let kind = step.kind else { return }
-    let hitsOneQueue = [ErlangProcess.leader, .member, .streamWriter].contains { $0.fault == kind }
+    let hitsOneQueue = [.crashLeader, .crashMember, .crashStreamWriter, .crashAtCall].contains(kind)
     for entry in open where entry.step == step {
       guard kind.effects.contains(incidents[entry.place].effect) else { continue }
       incidents[entry.place].verified = now...(kind.lasts ? .never : now)
       if hitsOneQueue { incidents[entry.place].queue = event.evidence?.crashedQueue }
+      if kind == .crashAtCall, event.evidence?.isOfClient == true {
+        incidents[entry.place].effect = .connectionBroken
+      }
     }
   }
 

@@ -49,7 +49,7 @@ struct ScheduleState: Sendable {
     -> Bool
   {
     let kind = step.fault.kind
-    let isOutdated = begun.filter { !$0.kind.has(.killsErlangProcess) }.compactMap(\.began)
+    let isOutdated = begun.filter { !$0.kind.staysInsideNode }.compactMap(\.began)
       .contains { $0 >= inspected }
     if isOutdated, kind.removesReplica { return false }
     guard nodes.allSatisfy({ occupant(of: $0, blocking: kind) == nil }) else { return false }
@@ -79,10 +79,10 @@ struct ScheduleState: Sendable {
   /// The latest other step that is active, or was at most `window` before this one began.
   func step(overlapping id: FaultID, window: Duration) -> StepState? {
     guard let began = steps[id]?.began else { return nil }
-    let isInsideNode = steps[id]?.kind.has(.killsErlangProcess) == true
+    let isInsideNode = steps[id]?.kind.staysInsideNode == true
     return begun.last { other in
       // A search kills processes all the time, which must not excuse every other fault.
-      guard other.id != id, !other.kind.has(.killsErlangProcess) || isInsideNode else {
+      guard other.id != id, !other.kind.staysInsideNode || isInsideNode else {
         return false
       }
       guard let ended = other.ended, !other.isInForce else { return true }
@@ -92,6 +92,11 @@ struct ScheduleState: Sendable {
 
   /// The steps that `heal` ends and that no longer wait for their trigger.
   var healable: [FaultID] { triggerOrder.filter { steps[$0]?.kind.endedBy == .heal } }
+
+  /// The required steps that will kill a node once a function is called.
+  var pendingKills: [FaultID] {
+    triggerOrder.filter { steps[$0]?.kind == .killAtCall && steps[$0]?.hasActed == false }
+  }
 
   /// Whether a `heal` of this step, or of all, has something to end.
   func canHeal(_ id: FaultID?) -> Bool {

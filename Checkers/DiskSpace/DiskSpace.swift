@@ -1,0 +1,87 @@
+import Environment
+package import Harness
+package import Operations
+
+/// Checks that a drained quorum queue has deleted its segment files and holds no dead letters.
+///
+/// It reads the storage in `Criteria`, and has no findings without it.
+package struct DiskSpace: Checker {
+  package static let name = "disk-space"
+  package static let guarantees: [Guarantee] = [.diskReclaimed]
+
+  private let header: HistoryHeader
+  private let criteria: Criteria
+  private var vacuity: VacuityGuard
+  private var publishes: [QueueID: Int] = [:]
+  private var end = Instant.zero
+
+  package init(header: HistoryHeader, criteria: Criteria) {
+    self.header = header
+    self.criteria = criteria
+    vacuity = VacuityGuard(criteria: criteria)
+  }
+
+  package mutating func observe(_ event: TimedEvent) {
+    vacuity.observe(event.event)
+    end = event.at
+    if case .invoked(let call) = event.event, case .publish = call.action {
+      publishes[call.queue, default: 0] += 1
+    }
+  }
+
+  package mutating func observe(_ events: Span<TimedEvent>) {
+    if criteria.storage == nil { return }
+    for place in events.indices { observe(events[place]) }
+  }
+
+  package mutating func conclude() -> CheckerReport {
+    var report = CheckerReport(findings: [], measures: [])
+    guard let storage = criteria.storage else { return report }
+    for queue in header.queues where Guarantee.diskReclaimed.applies(to: queue) {
+      let replicas = storage.filter { $0.queue == queue.name }
+      var log = ViolationLog(limit: criteria.witnessLimit)
+      for replica in replicas where replica.keepsSpace || replica.deadLetters > 0 {
+        log.add(Witness(from: end, to: end, text: WitnessText(Self.describe(replica))))
+      }
+      let figures: [(MeasureKey, Int?)] = [
+        (.heldDeadLetters, replicas.map(\.deadLetters).max()),
+        (.segmentBytes, replicas.map(\.segmentBytes).max()),
+      ]
+      for case (let key, let value?) in figures where value > 0 {
+        report.measures.append(Measure(key, queue: queue.id, .count(value)))
+      }
+      let largest = criteria.largestMessages[queue.id] ?? ReplicaStorage.allowedBytes
+      let sources = header.queues.filter { $0.id == queue.id || $0.deadLetters == queue.id }
+      let count = sources.reduce(0) { $0 + publishes[$1.id, default: 0] }
+      let isSmall = count <= ReplicaStorage.allowedBytes / max(1, largest)
+      let allowance = "\(ReplicaStorage.allowedBytes >> 20) MiB"
+      report.findings.append(
+        vacuity.finding(
+          .diskReclaimed, of: queue.id, log, confirmed: .max, exercises: [],
+          untested: isSmall
+            ? "\(queue.name) got less than the \(allowance) that a queue may keep" : nil,
+          doubt: Self.doubt(about: replicas)))
+    }
+    return report
+  }
+
+  private static func doubt(about replicas: [ReplicaStorage]) -> String? {
+    guard let members = replicas.map(\.members).max() else {
+      return "no replica reported its files"
+    }
+    if replicas.count < members {
+      return "only \(replicas.count) of \(members) replicas reported their files"
+    }
+    return replicas.first { $0.messages > 0 }.map { "the replica on \($0.node) was not empty" }
+  }
+
+  private static func describe(_ replica: ReplicaStorage) -> String {
+    let content =
+      replica.deadLetters == 0
+      ? "is empty, but keeps"
+      : "still holds \(replica.deadLetters, "dead letter", "dead letters"), and keeps"
+    return "the replica of \(replica.queue) on \(replica.node) \(content) "
+      + "\(replica.segmentBytes >> 20) MiB of segment files and \(replica.entriesAfterSnapshot) "
+      + "Raft entries since its last snapshot"
+  }
+}

@@ -1,0 +1,173 @@
+-module(stoat_state).
+%% Looks at a node's queues at the end of a run. Queues is a list of {Number, Resource}.
+%%
+%% Every run evaluates the text of keep/1 and storage/2, which therefore call no other function of
+%% this module and use no macro. Only a failed run compiles the module, for write/1.
+-export([keep/1, storage/2, write/1]).
+
+-define(MAX_BYTES, (8 bsl 20)).
+-define(MAX_CHARACTERS_PER_PROCESS, 100000).
+-define(MAX_ELEMENTS, 100).
+
+%% Copies the states of the queues' local processes and of all channels, while the clients are still
+%% connected. A process that is stuck or too large to copy has the state `unavailable`.
+keep(Queues) ->
+    Local = fun(Pids) -> [Pid || Pid <- lists:flatten(Pids), is_pid(Pid), node(Pid) =:= node()] end,
+    Replicas = fun(Q) ->
+        case {amqqueue:get_type(Q), amqqueue:get_pid(Q)} of
+            {rabbit_quorum_queue, {Server, _}} -> Local([whereis(Server)]);
+            {rabbit_stream_queue, _} ->
+                Id = maps:get(name, amqqueue:get_type_state(Q)),
+                Local([Pid || {Name, Pid, _, _} <- supervisor:which_children(osiris_server_sup),
+                              iolist_to_binary(Name) =:= iolist_to_binary(Id)]);
+            {_, Leader} -> Local([Leader, [catch amqqueue:get_slave_pids(Q)]])
+        end
+    end,
+    Found = [{Number, Q} || {Number, Name} <- Queues, {ok, Q} <- [catch rabbit_amqqueue:lookup(Name)]],
+    Processes = [{{replica, Number}, Pid} || {Number, Q} <- Found, Pid <- Local([catch Replicas(Q)])]
+        ++ [{coordinator, Pid} || Pid <- Local([whereis(rabbit_stream_coordinator)])]
+        ++ [{channel, Pid} || Pid <- Local([catch rabbit_channel:list_local()])],
+    Get = fun(Pid) ->
+        try
+            {memory, Bytes} = process_info(Pid, memory),
+            true = Bytes < 32 bsl 20,
+            sys:get_state(Pid, 2000)
+        catch _:_ -> unavailable
+        end
+    end,
+    Workers = [{Role, Pid, spawn_monitor(fun() -> exit(Get(Pid)) end)} || {Role, Pid} <- Processes],
+    States = [receive {'DOWN', Monitor, _, _, State} -> {Role, Pid, State} end
+              || {Role, Pid, {_, Monitor}} <- Workers],
+    persistent_term:put(stoat_state, {Found, States}),
+    <<>>.
+
+%% One line per local replica of a quorum queue: the queue's number, its messages, its dead letters,
+%% the entries after its snapshot, the bytes of its segment files, and its number of members. The
+%% segment that the snapshot ends in is left out, because Ra deletes only whole files.
+%%
+%% Entries reach segment files only when the write-ahead log rolls over, so a log that is larger
+%% than Limit is rolled over first. A replica may notice new files only at its next command, so one
+%% with more than Limit is sent a command that changes nothing.
+storage(Queues, Limit) ->
+    Directory = maps:get(data_dir, ra_system:fetch(quorum_queues)),
+    Size = fun(File) -> case file:read_link_info(File) of {ok, I} -> element(2, I); _ -> 0 end end,
+    Files = fun(Folder, Pattern) ->
+        [filename:join(Folder, Name) || Name <- lists:sort(filelib:wildcard(Pattern, Folder))]
+    end,
+    Await = fun Await(Logs, Tries) ->
+        case lists:any(fun filelib:is_file/1, Logs) of
+            true when Tries > 0 -> timer:sleep(100), Await(Logs, Tries - 1);
+            Remains -> false = Remains
+        end
+    end,
+    Written = Files(maps:get(wal_data_dir, ra_system:fetch(quorum_queues), Directory), "*.wal"),
+    lists:sum(lists:map(Size, Written)) > Limit andalso
+        begin ra_log_wal:force_roll_over(ra_log_wal), Await(Written, 200) end,
+    FirstIndex = fun(File) ->
+        {ok, Device} = file:open(File, [read, raw, binary]),
+        Header = file:pread(Device, 8, 8),
+        file:close(Device),
+        case Header of {ok, <<First:64>>} -> First; _ -> infinity end
+    end,
+    Describe = fun(Number, Server) ->
+        {ok, #{uid := Uid, machine := Machine, log := Log, last_applied := Applied,
+               cluster := Members}, _} =
+            ra:member_overview({Server, node()}, 2000),
+        Letters = maps:get(num_discarded, Machine, 0) + maps:get(num_discard_checked_out, Machine, 0),
+        Snapshot = case Log of #{snapshot_index := Index} when is_integer(Index) -> Index; _ -> -1 end,
+        Folder = filename:join(Directory, binary_to_list(Uid)),
+        {Older, Newer} = lists:partition(fun(File) -> FirstIndex(File) =< Snapshot end,
+                                         Files(Folder, "*.segment")),
+        Bytes = lists:sum(lists:map(Size, lists:sublist(Older, max(0, length(Older) - 1)) ++ Newer)),
+        Bytes > Limit andalso
+            ra:process_command({Server, node()}, rabbit_fifo:make_garbage_collection(), 1000),
+        io_lib:format("~w ~w ~w ~w ~w ~w~n",
+                      [Number, maps:get(num_ready_messages, Machine) + maps:get(num_checked_out, Machine),
+                       Letters, Applied - max(0, min(Applied, Snapshot)), Bytes, map_size(Members)])
+    end,
+    iolist_to_binary([try Describe(Number, Server) catch _:_ -> [] end
+                      || {Number, Name} <- Queues, {ok, Q} <- [catch rabbit_amqqueue:lookup(Name)],
+                         {Server, _} <- [amqqueue:get_pid(Q)], is_pid(whereis(Server))]).
+
+%% Writes what keep/1 copied of these queues to ~/states.txt, in the format of docs/reference.md.
+write(Numbers) ->
+    {Queues, States} = persistent_term:get(stoat_state),
+    Sections = [{Number, Q, parts(Number, Q, States)}
+                || {Number, Q} <- Queues, lists:member(Number, Numbers)],
+    Evidence = [io_lib:format("% queue ~w:~s~n", [Number, [[" ", Sign] || Sign <- signs(Q, Parts)]])
+                || {Number, Q, Parts} <- Sections],
+    Texts = [io_lib:format("~n% ~ts, ~w ~w~n~tp.~n",
+                           [element(4, amqqueue:get_name(Q)), Role, Pid, scrub(State)],
+                           [{chars_limit, ?MAX_CHARACTERS_PER_PROCESS}])
+             || {_, Q, Parts} <- Sections, {Role, Pid, State} <- Parts],
+    Text = unicode:characters_to_binary(["% stoat-states 1\n", Evidence, Texts]),
+    ok = file:write_file(os:getenv("HOME") ++ "/states.txt",
+                         binary:part(Text, 0, min(byte_size(Text), ?MAX_BYTES))),
+    <<>>.
+
+%% A replica's whole state, and what the coordinator and the channels have under the queue's name.
+parts(Number, Q, States) ->
+    Name = amqqueue:get_name(Q),
+    Id = case amqqueue:get_type_state(Q) of #{name := Stream} -> Stream; _ -> Name end,
+    [{replica, Pid, State} || {{replica, N}, Pid, State} <- States, N =:= Number]
+        ++ [{Role, Pid, Part} || {Role, Pid, State} <- States, is_atom(Role),
+                                 Part <- [entries(if Role =:= channel -> Name; true -> Id end, State)],
+                                 Part =/= []].
+
+entries(_, unavailable) -> unavailable;
+entries(Key, State) ->
+    HasKey = fun(Term) -> is_map(Term) andalso is_map_key(Key, Term) end,
+    [Value || #{Key := Value} <- find(HasKey, State), Value =/= ok].
+
+%% The traits of a state by which known bugs are recognised.
+signs(Q, Parts) ->
+    IsMember = amqqueue:get_type(Q) =:= rabbit_quorum_queue
+        andalso lists:member(node(), members(maps:get(nodes, amqqueue:get_type_state(Q)))),
+    Consumers = records(consumer, [State || {replica, _, State} <- Parts]),
+    Streams = records(stream, [State || {coordinator, _, State} <- Parts]),
+    Channels = [Pid || {channel, Pid, State} <- Parts, records(stream_client, State) =/= []],
+    IsListening = fun(Pid) -> entries({Pid, leader}, Streams) ++ entries(Pid, Streams) =/= [] end,
+    Signs = [
+        {"incomplete", lists:keymember(unavailable, 3, Parts)},
+        {"missing-replica", IsMember andalso not lists:keymember(replica, 1, Parts)},
+        {"suspected-consumer", [C || C <- Consumers, element(3, C) =:= suspected_down] =/= []},
+        {"stream-election", [S || S <- Streams, element(3, S) > 1] =/= []},
+        {"forgotten-listener", Streams =/= [] andalso not lists:all(IsListening, Channels)}],
+    [Sign || {Sign, true} <- Signs].
+
+members(Nodes) when is_map(Nodes) -> maps:keys(Nodes);
+members(Nodes) -> Nodes.
+
+records(Name, State) ->
+    find(fun(Term) -> is_tuple(Term) andalso tuple_size(Term) > 4 andalso element(1, Term) =:= Name end,
+         State).
+
+%% The outermost parts of a term that match.
+find(Matches, Term) ->
+    case Matches(Term) of
+        true -> [Term];
+        false when is_tuple(Term) -> find(Matches, tuple_to_list(Term));
+        false when is_map(Term) -> find(Matches, maps:values(Term));
+        false -> find_in_list(Matches, Term)
+    end.
+
+find_in_list(Matches, [Head | Tail]) -> find(Matches, Head) ++ find(Matches, Tail);
+find_in_list(_, _) -> [].
+
+%% Leaves out messages, and every binary that is not a name, a consumer tag or the key of a map.
+scrub({resource, _, _, _} = Name) -> Name;
+scrub({Tag, Pid} = Consumer) when is_binary(Tag), is_pid(Pid) -> Consumer;
+scrub(Message) when element(1, Message) =:= mc; element(1, Message) =:= content -> message;
+scrub(Binary) when is_bitstring(Binary) -> {bytes, byte_size(Binary)};
+scrub(Tuple) when is_tuple(Tuple) -> list_to_tuple([scrub(Term) || Term <- tuple_to_list(Tuple)]);
+scrub(Map) when is_map(Map) ->
+    {Kept, Rest} = lists:split(min(map_size(Map), ?MAX_ELEMENTS), lists:sort(maps:to_list(Map))),
+    maps:from_list([{Key, scrub(Value)} || {Key, Value} <- Kept] ++ [{more, length(Rest)} || Rest =/= []]);
+scrub(List) when is_list(List) ->
+    case io_lib:printable_list(List) of true -> List; false -> scrub_list(List, ?MAX_ELEMENTS) end;
+scrub(Term) -> Term.
+
+scrub_list([_ | _], 0) -> [more];
+scrub_list([Head | Tail], Count) -> [scrub(Head) | scrub_list(Tail, Count - 1)];
+scrub_list([], _) -> [];
+scrub_list(Tail, _) -> scrub(Tail).

@@ -1,0 +1,14 @@
+package import Environment
+package import Harness
+package import Operations
+
+/// A system that shows the files and the internal states of its queues at the end of a run.
+package protocol ReplicaInspection: System {
+  /// The node's replicas of these quorum queues.
+  func storage(of queues: [QueuePlan], on node: NodeID)
+    async throws(SystemFailure) -> [ReplicaStorage]
+  /// Makes the node copy the states of these queues' replicas and channels, in its own memory.
+  func copyStates(of queues: [QueuePlan], on node: NodeID) async throws(SystemFailure)
+  /// The latest copies as text, without message bodies.
+  func copiedStates(of queues: [QueueID], on node: NodeID) async throws(SystemFailure) -> [UInt8]
+}

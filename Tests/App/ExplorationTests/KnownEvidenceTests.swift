@@ -1,0 +1,52 @@
+import Environment
+import Harness
+import Judging
+import Operations
+import Testing
+
+@testable import Exploration
+
+/// A known bug does not match a failure that lacks its evidence.
+@Suite struct KnownEvidenceTests {
+  @Test(
+    arguments: [
+      ([" stream-election", ""], true), ([" forgotten-listener", ""], false), (["", ""], false),
+      (["", " incomplete"], true), (["", nil], true), ([nil, nil], true),
+    ] as [([String?], Bool)])
+  func onlyCompleteStatesRuleASignOut(signs: [String?], isAllowed: Bool) {
+    let files = signs.map { found in
+      found.map {
+        "% stoat-states 1\n% queue 0: stream-election\n% queue 1:\($0)\n\n"
+          + "% queue 1: stream-election\n"
+      }
+    }
+    #expect(StateEvidence(files: files).allows(.streamElection, in: QueueID(1)) == isAllowed)
+  }
+
+  @Test func aStreamLossNeedsAnElectionAndLateConfirms() {
+    let loss = TrialFinding(
+      FindingSignature(queueType: .stream, guarantee: "at-least-once", crashSite: nil), detail: "")
+    let omissions: [KnownBug.Condition?] = [nil, .lateConfirms, .state(.streamElection)]
+    let matches = omissions.map { missing in
+      KnownMatch(loss, version: "4.3.6") { $0 != missing }.bugs.map(\.scenario)
+    }
+    #expect(matches == [["stream-sequence-gap"], [], []])
+  }
+
+  @Test func aConfirmIsLateIfItWaitedOrItsPublisherOvertookIt() {
+    let messages = [(0, 0), (0, 1), (0, 2), (1, 0)].map {
+      MessageID(client: ClientID($0.0), sequence: $0.1)
+    }
+    let publishes = messages.enumerated().map { place, message in
+      Event.invoked(
+        Invocation(
+          operation: OperationID(UInt32(place)), client: message.client, queue: QueueID(0),
+          action: .publish(message)))
+    }
+    let confirms = [0, 2, 3, 1].map { Event.completed(OperationID($0), .ok(.confirmed)) }
+    var events = (publishes + confirms).map { TimedEvent(at: .zero, $0) }
+    #expect(StreamSigns(of: events).confirmedLate == [messages[1]])
+    events[6].at = .zero + .seconds(2)
+    #expect(StreamSigns(of: events).confirmedLate == [messages[1], messages[3]])
+  }
+}
