@@ -12,7 +12,6 @@ package struct DiskSpace: Checker {
   private let header: HistoryHeader
   private let criteria: Criteria
   private var vacuity: VacuityGuard
-  private var publishes: [QueueID: Int] = [:]
   private var end = Instant.zero
 
   package init(header: HistoryHeader, criteria: Criteria) {
@@ -24,9 +23,6 @@ package struct DiskSpace: Checker {
   package mutating func observe(_ event: TimedEvent) {
     vacuity.observe(event.event)
     end = event.at
-    if case .invoked(let call) = event.event, case .publish = call.action {
-      publishes[call.queue, default: 0] += 1
-    }
   }
 
   package mutating func observe(_ events: Span<TimedEvent>) {
@@ -50,16 +46,12 @@ package struct DiskSpace: Checker {
       for case (let key, let value?) in figures where value > 0 {
         report.measures.append(Measure(key, queue: queue.id, .count(value)))
       }
-      let largest = criteria.largestMessages[queue.id] ?? ReplicaStorage.allowedBytes
-      let sources = header.queues.filter { $0.id == queue.id || $0.deadLetters == queue.id }
-      let count = sources.reduce(0) { $0 + publishes[$1.id, default: 0] }
-      let isSmall = count <= ReplicaStorage.allowedBytes / max(1, largest)
-      let allowance = "\(ReplicaStorage.allowedBytes >> 20) MiB"
+      let untested = replicas.first { $0.snapshotIndex == 0 && $0.messages == 0 }.map {
+        "the log of \(queue.name) on \($0.node) was still too small for a snapshot"
+      }
       report.findings.append(
         vacuity.finding(
-          .diskReclaimed, of: queue.id, log, confirmed: .max, exercises: [],
-          untested: isSmall
-            ? "\(queue.name) got less than the \(allowance) that a queue may keep" : nil,
+          .diskReclaimed, of: queue.id, log, confirmed: .max, exercises: [], untested: untested,
           doubt: Self.doubt(about: replicas)))
     }
     return report

@@ -24,15 +24,18 @@ package import Operations
 /// among the healthy nodes and no automatic sync; it is not checked after `wipe`, `replace-node`,
 /// `disk-full` or `disk-error`.
 ///
-/// Histories do not record alarms that the load raises, so a stall of all publishers gives unknown
-/// before the first fault, with a backlog of 10,000 messages, or with the user's own memory or disk
-/// limit. So does a harness lag of a quarter of the deadline, and a client that never recovers from
-/// a stall that a later fault or low traffic kept from being judged.
+/// A publisher's stall during a logged alarm gives unknown. Not every system logs its alarms, so a
+/// stall of all publishers also does before the first fault, with a backlog of 10,000 messages, or
+/// with the user's own memory or disk limit. So does a harness lag of a quarter of the deadline,
+/// and a client that never recovers from a stall that a later fault or low traffic kept from being
+/// judged.
 package struct ProgressChecker: Checker {
   /// The name on the command line.
   package static let name = "progress"
   /// What it judges.
   package static let guarantees: [Guarantee] = [.progress]
+
+  private static let unblockingTime = Duration.seconds(5)
 
   private let header: HistoryHeader
   private let criteria: Criteria
@@ -80,6 +83,16 @@ package struct ProgressChecker: Checker {
     return CheckerReport(findings: findings, measures: [])
   }
 
+  /// An alarm blocks publishers only. It explains nothing once it has been over for a while.
+  private func alarm(during stall: Witness) -> AlarmPeriod? {
+    guard stall.symptom == .noConfirms else { return nil }
+    let origin = header.originUnixNanoseconds
+    let (start, end) = (stall.from + Self.unblockingTime, stall.to)
+    return criteria.alarms.first {
+      $0.from - origin < end.nanoseconds && $0.until - origin > start.nanoseconds
+    }
+  }
+
   private func finding(
     of queue: QueueProgress, _ stalls: [ProgressMonitor.Stall], isPolled: Bool, deadline: Duration
   ) -> Finding {
@@ -89,6 +102,8 @@ package struct ProgressChecker: Checker {
       let (from, to) = (stall.witness.from, stall.witness.to)
       if let late = lag.doubt(from: from, to: to, unseen: deadline / 4, ignoring: deadline / 4) {
         doubt = "a client made no progress, but \(late)"
+      } else if let alarm = alarm(during: stall.witness) {
+        doubt = "a publisher got no confirm, but \(alarm.node) logged a resource alarm at the time"
       } else if stall.mayBeAlarm {
         doubt = "no publisher got a confirm, but a resource alarm may have blocked them"
       } else {

@@ -9,22 +9,22 @@ import Testing
 @Suite struct DiskSpaceTests {
   private static let queue = QueueID(1)
 
-  private func check(_ replicas: [ReplicaStorage]?, publishedMiB: Int = 100) -> SuiteReport {
+  private func check(_ replicas: [ReplicaStorage]?) -> SuiteReport {
     var criteria = Story.criteria
     criteria.storage = replicas
-    criteria.largestMessages[Self.queue] = 1 << 20
     var story = Story()
-    for _ in 0..<publishedMiB { story.publish(queue: Self.queue.rawValue) }
     story.drained()
     return CheckerSuite.check(story.history, criteria: criteria, checkers: [DiskSpace.self])
   }
 
-  private func replica(_ node: UInt32, messages: Int = 0, letters: Int = 0, mebibytes: Int = 0)
+  private func replica(
+    _ node: UInt32, messages: Int = 0, letters: Int = 0, mebibytes: Int = 0, snapshot: Int = 5
+  )
     -> ReplicaStorage
   {
     ReplicaStorage(
       queue: "quorum", node: NodeID(node), messages: messages, deadLetters: letters,
-      entriesAfterSnapshot: 900, segmentBytes: mebibytes << 20, members: 3)
+      snapshotIndex: snapshot, entriesAfterSnapshot: 900, segmentBytes: mebibytes << 20, members: 3)
   }
 
   /// Only the last replica differs from a clean one.
@@ -47,9 +47,9 @@ import Testing
     #expect(check(nil).findings.isEmpty)
     #expect(check([]).findings.map(\.judgement.verdict) == [.unknown])
     #expect(check([replica(1), replica(2)]).findings.map(\.judgement.verdict) == [.unknown])
-    #expect(
-      check((1...3).map { replica($0) }, publishedMiB: 16).findings.map(\.judgement) != [.held])
-    #expect(
-      check([replica(1, mebibytes: 20)], publishedMiB: 1).findings.map(\.judgement) == [.violated])
+    for (mebibytes, verdict) in [(15, Verdict.unknown), (20, .invalid)] {
+      let replicas = [replica(1), replica(2), replica(3, mebibytes: mebibytes, snapshot: 0)]
+      #expect(check(replicas).findings.map(\.judgement.verdict) == [verdict])
+    }
   }
 }

@@ -142,7 +142,8 @@ private struct Trace {
   @Test(arguments: [(2, Verdict.valid), (3, .unknown)] as [(UInt32, Verdict)])
   func aRunningReplicaMustBeInItsTrace(node: UInt32, verdict: Verdict) throws {
     let replica = ReplicaStorage(
-      queue: "quorum", node: NodeID(node), messages: 0, deadLetters: 0, entriesAfterSnapshot: 10,
+      queue: "quorum", node: NodeID(node), messages: 0, deadLetters: 0, snapshotIndex: 0,
+      entriesAfterSnapshot: 10,
       segmentBytes: 0, members: 3)
     let texts = [correct().ended, correct().ended, Trace().ended]
     #expect(try check(texts, storage: [replica]).finding.judgement.verdict == verdict)

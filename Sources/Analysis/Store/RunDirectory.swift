@@ -60,6 +60,9 @@ package struct RunDirectory: Hashable, Sendable {
   /// What the replicas of quorum queues held after the drain.
   package var storage: String { path + "/storage.json" }
 
+  /// The resource alarms that the nodes logged, if any.
+  package var alarms: String { path + "/alarms.json" }
+
   /// The internal states of failing queues, with one file per node.
   package var states: String { path + "/states" }
 

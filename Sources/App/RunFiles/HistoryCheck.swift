@@ -93,13 +93,12 @@ package struct HistoryCheck {
     return PlanOptions.demands(on: reader.header, isFaulted: false).queues.map(\.requirements)
   }
 
-  private func storage() throws -> [ReplicaStorage] {
-    let text = try Paths.text(of: directory.storage)
+  private func read<Value>(_ path: String, by codec: JSONCodec<Value>) throws -> Value {
+    let text = try Paths.text(of: path)
     do {
-      return try ReplicaStorage.fileCodec.read(
-        JSONReader(JSONValue(parsing: text), path: "storage"))
+      return try codec.read(JSONReader(JSONValue(parsing: text), path: "$"))
     } catch {
-      throw PlanError(description: "\(directory.storage): \(error)")
+      throw PlanError(description: "\(path): \(error)")
     }
   }
 
@@ -124,11 +123,10 @@ package struct HistoryCheck {
     }
     if isTraced { plan.criteria.traces = try traces(of: plan.nodes) }
     if self.plan != nil, Paths.isFile(directory.storage) {
-      plan.criteria.storage = try storage()
-      for queue in plan.queues where plan.application == nil {
-        let workload = plan.group(of: queue.id).workload
-        plan.criteria.largestMessages[queue.id] = TestPlan.largestBody(of: workload)
-      }
+      plan.criteria.storage = try read(directory.storage, by: ReplicaStorage.fileCodec)
+    }
+    if self.plan != nil, Paths.isFile(directory.alarms) {
+      plan.criteria.alarms = try read(directory.alarms, by: AlarmPeriod.fileCodec)
     }
     let attribution =
       try losses ?? plan.application.map { _ in try attributeLosses(under: plan).losses }

@@ -2,11 +2,13 @@ package import Environment
 package import Harness
 package import Operations
 
-/// A system that shows the files and the internal states of its queues at the end of a run.
+/// A system that shows its alarms, and the files and the internal states of its queues at the end of a run.
 package protocol ReplicaInspection: System {
   /// The node's replicas of these quorum queues.
   func storage(of queues: [QueuePlan], on node: NodeID)
     async throws(SystemFailure) -> [ReplicaStorage]
+  /// The resource alarms of its own that the node has logged during the run.
+  func alarmPeriods(of node: NodeID) async -> [AlarmPeriod]
   /// Makes the node copy the states of these queues' replicas and channels, in its own memory.
   func copyStates(of queues: [QueuePlan], on node: NodeID) async throws(SystemFailure)
   /// The latest copies as text, without message bodies.

@@ -33,6 +33,18 @@ import Testing
     #expect(try await stoat(check, exits: 2).contains("the trace of n1 is missing"))
   }
 
+  @Test func theFirstFormatsOfFailpointsStorageAndAlarmsAreRead() async throws {
+    let fixture = ProjectFiles.root + "/Tests/Fixtures/inside-1.tar.gz"
+    let unpack = Command("/bin/tar", ["xf", fixture, "-C", scratch.path])
+    try #require(try await LocalHost().run(unpack, timeout: .seconds(60)).succeeded)
+    let text = try await stoat("check inside", exits: 1)
+    #expect(text.contains("hold-at-call") && text.contains("is empty, but keeps"))
+    for name in ["alarms.json", "storage.json"] {
+      _ = try scratch.write("inside/" + name, "{\"format\"")
+      #expect(try await stoat("check inside", exits: 65).contains(name))
+    }
+  }
+
   @Test(arguments: ["--system embedded", "--system simulated", "--attach amqp://127.0.0.1:1"])
   func otherSystemsRefuseIt(system: String) async throws {
     #expect(try await stoat("compare --trace --dry-run " + system, exits: 64).contains("--trace"))

@@ -111,7 +111,7 @@ struct LivenessStory {
   }
 
   /// Ends the run and checks it.
-  func check(system: String = "rabbitmq 3.13.7") -> SuiteReport {
+  func check(system: String = "rabbitmq 3.13.7", alarms: [AlarmPeriod] = []) -> SuiteReport {
     var ended = story
     ended.add(.phase(.drain))
     ended.drained(1)
@@ -119,6 +119,7 @@ struct LivenessStory {
     history.header.system = system
     var criteria = Story.criteria
     criteria.liveness = plan
+    criteria.alarms = alarms
     criteria.enablesKhepri = enablesKhepri
     return CheckerSuite.check(
       history, criteria: criteria, checkers: [ClusterRecovery.self, ProgressChecker.self])

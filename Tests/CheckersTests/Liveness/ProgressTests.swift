@@ -51,6 +51,19 @@ import Testing
     #expect(report.judgement(.progress, flaw.queue)?.name == "not exercised")
   }
 
+  /// The stall begins within the first seconds, and the history's origin is 0.
+  @Test(arguments: LivenessStory.Flaw.allCases, [(0, 1), (0, 30), (20, 9_000), (900, 9_000)])
+  func aLoggedAlarmExplainsOnlyMissingConfirmsAtItsTime(
+    flaw: LivenessStory.Flaw, seconds: (from: Int, until: Int)
+  ) {
+    let alarm = AlarmPeriod(
+      node: NodeID(3), from: Int64(seconds.from) * 1_000_000_000,
+      until: Int64(seconds.until) * 1_000_000_000)
+    let isExplained = flaw.symptom == .noConfirms && seconds.until > 1 && seconds.from < 900
+    let judgement = run(with: flaw).check(alarms: [alarm]).judgement(.progress, flaw.queue)
+    #expect(judgement?.name == (isExplained ? "unknown" : "violated"))
+  }
+
   @Test func aQueueWhoseLeaderIsDownPromisesNothing() {
     var run = LivenessStory()
     run.lead(by: 1)

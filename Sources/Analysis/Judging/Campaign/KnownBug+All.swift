@@ -14,7 +14,7 @@ extension KnownBug {
     }
   }
 
-  /// Their scenarios are in docs/reports, and not in the library.
+  /// Those that have a scenario have it in docs/reports, and not in the library.
   package static let foundBySearch = [
     KnownBug(
       scenario: "stream-small-segments", queueType: .stream,
@@ -58,6 +58,13 @@ extension KnownBug {
       crashSite: "osiris_log:offset_range_from_chunk_range",
       conditions: [.fault(.powerLoss), .crashReason("function_clause")]),
     KnownBug(
+      scenario: "stream-replica-after-power-loss", queueType: .stream,
+      title: "The writer of a stream crashes on a chunk's trailer after a power loss",
+      links: [], versions: "seen on 4.3.6", since: [4], isCauseConfirmed: false,
+      cause: "Inferred from logs.", symptoms: [.cleanLogs],
+      crashSite: "osiris_tracking:parse_trailer",
+      conditions: [.fault(.powerLoss), .crashReason("function_clause")]),
+    KnownBug(
       scenario: "publisher-after-same-leader",
       title: "Recent publishers get no confirms after their leader is elected again",
       links: [], versions: "seen on 4.2.5 and 4.3.6", since: [4, 2], isCauseConfirmed: false,
@@ -97,6 +104,20 @@ extension KnownBug {
       isCauseConfirmed: false,
       cause: "Inferred from logs.", symptoms: [.cleanLogs], crashSite: "ra_server:make_rpc_effect",
       conditions: [.nodeFailure, .queueDeletion]),
+    KnownBug(
+      scenario: "late-dead-letter-worker",
+      title: "Dead letters stay in their queue when a former leader's worker subscribes late",
+      links: ["\(server)/pull/16203"], versions: "seen on 4.2.5; fixed in 4.2.7 and 4.3.1",
+      since: [3, 10], fixedIn: [4, 2, 7], alsoFixedIn: [[4, 3, 1]], isCauseConfirmed: false,
+      cause: "A trace showed the late subscription, which replaces the leader's own worker.",
+      symptoms: [.eventualDrain, .progress], conditions: [.requiredState(.remoteDeadLetterWorker)]),
+    KnownBug(
+      scenario: "stream-subscribe-during-retention", queueType: .stream,
+      title: "A channel crashes if it subscribes while retention deletes several segments",
+      links: [], versions: "seen on 4.3.6", since: [4], isCauseConfirmed: false,
+      cause: "Osiris gives up after three missing files, and the channel expects a reader.",
+      symptoms: [.cleanLogs], crashSite: "rabbit_stream_queue:begin_stream",
+      conditions: [.crashReason("retries_exhausted")]),
     KnownBug(
       scenario: "vote-during-log-restart",
       title: "A replica exits silently and for good if it votes while Ra's log processes restart",

@@ -38,6 +38,8 @@ package struct KnownBug: Hashable, Sendable {
   package enum StateSign: String, Hashable, Sendable {
     /// A member of a quorum queue has no process, although its node runs.
     case missingReplica = "missing-replica"
+    /// The worker that takes the queue's dead letters is not on its leader's node.
+    case remoteDeadLetterWorker = "remote-dead-letter-worker"
     /// A consumer has the plain status `suspected_down`.
     case suspectedConsumer = "suspected-consumer"
     /// The stream has had another writer.

@@ -81,19 +81,20 @@ extension RabbitMQSystem: ProcessCrashes {
 
 /// When faults have killed Erlang processes.
 struct ProcessKills {
-  private static let aftermath: Int64 = 1_000_000_000
+  private var periods: [NodeID: [ClosedRange<Int64>]] = [:]
 
-  private var times: [NodeID: [Int64]] = [:]
-
-  /// The time is in nanoseconds since 1970, by the node's clock.
-  mutating func add(on node: NodeID, at time: Int64) { times[node, default: []].append(time) }
+  /// The time is in nanoseconds since 1970, by the node's clock. Linked processes exit within the
+  /// `aftermath`.
+  mutating func add(on node: NodeID, at time: Int64, aftermath: Duration = .seconds(1)) {
+    periods[node, default: []].append(time...time + aftermath.nanoseconds)
+  }
 
   /// Whether a log entry reports a process that was linked to a killed one: it exited as `killed`,
-  /// on the same node and within a second.
+  /// on the same node and in the aftermath.
   func explain(_ entry: String, of node: NodeID) -> Bool {
     guard entry.contains("exception exit: killed"),
       let written = RabbitMQLogTime.unixNanoseconds(of: entry[...])
     else { return false }
-    return times[node]?.contains { (0...Self.aftermath).contains(written - $0) } == true
+    return periods[node]?.contains { $0.contains(written) } == true
   }
 }

@@ -37,8 +37,10 @@ extension RabbitMQSystem: Failpoints {
             io_lib:format("~w ~w ~w", [Pid, hd(Places ++ [none]), Module]) end;
         Other -> io_lib:format("~w", [Other]) end
       """
-    let words = try await ask(expression, on: node, waiting: trap.timeout).first?
-      .fields(separatedBy: " ")
+    guard let answer = try? await ask(expression, on: node, waiting: trap.timeout) else {
+      throw SystemFailure(.failed, "\(node) stopped answering before it called \(function)")
+    }
+    let words = answer.first?.fields(separatedBy: " ")
     if let words, words.count == 3 {
       var caller = InnerProcess(id: words[0], queue: Int(words[1]))
       caller.servesClient = Self.clientModules.contains(words[2])
@@ -46,7 +48,9 @@ extension RabbitMQSystem: Failpoints {
     }
     let reason =
       switch words?.first {
-      case "idle": "no process on \(node) called \(function) within \(trap.timeout.written)"
+      case "idle":
+        "no process on \(node) called \(function) within \(trap.timeout.written)"
+          + (trap.action == .crash ? ", except any that was killed in the last 6 s" : "")
       case "busy": "another step has a failpoint at \(function.qualifiedName) on \(node)"
       default: "\(call.title(of: node)) has no function \(function)"
       }
@@ -67,7 +71,8 @@ extension RabbitMQSystem: Failpoints {
     guard let time = try await ask(expression, on: node).first.flatMap({ Int64($0) }) else {
       return false
     }
-    kills.withLock { $0.add(on: node, at: time) }
+    // A mirrored queue that is linked to the victim first takes leave of its group.
+    kills.withLock { $0.add(on: node, at: time, aftermath: .seconds(5)) }
     return true
   }
 

@@ -1,4 +1,4 @@
-import Harness
+package import Harness
 import Locks
 import LogScans
 package import Operations
@@ -16,6 +16,31 @@ extension RabbitMQSystem: LogFiles {
     let known = kills.withLock { $0 }
     reading?.lines.removeAll { known.explain($0.line, of: node) }
     return reading
+  }
+
+  /// A boot ends the alarms of a node that was killed.
+  package func alarmPeriods(of node: NodeID) async -> [AlarmPeriod] {
+    let name = layout.erlangName(of: node)
+    let patterns = [
+      LogPattern("set", "limit alarm set on node"), LogPattern("boot", "Starting RabbitMQ"),
+      LogPattern("cleared", "limit alarm cleared on node"),
+    ]
+    let reading = await processes.logLines(
+      of: node, matching: patterns, limit: 200, time: RabbitMQLogTime.unixNanoseconds(of:))
+    var periods: [AlarmPeriod] = []
+    var open: [Bool: Int] = [:]
+    for line in reading?.lines ?? [] where line.pattern == "boot" || line.line.contains(name) {
+      guard let time = line.unixNanoseconds else { continue }
+      let isOfMemory = line.line.contains("memory resource")
+      for key in line.pattern == "boot" ? [true, false] : [isOfMemory] {
+        if let place = open.removeValue(forKey: key) { periods[place].until = time }
+      }
+      if line.pattern == "set" {
+        open[isOfMemory] = periods.count
+        periods.append(AlarmPeriod(node: node, from: time))
+      }
+    }
+    return periods
   }
 }
 

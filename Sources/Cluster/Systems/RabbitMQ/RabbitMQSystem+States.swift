@@ -14,11 +14,12 @@ extension RabbitMQSystem: ReplicaInspection {
       asking: "its segment files", timeout: .seconds(30))
     return lines.compactMap { line in
       let values = line.fields(separatedBy: " ").compactMap { Int($0) }
-      guard values.count == 6, let queue = queues.first(where: { $0.id.rawValue == values[0] })
+      guard values.count == 7, let queue = queues.first(where: { $0.id.rawValue == values[0] })
       else { return nil }
       return ReplicaStorage(
         queue: queue.name, node: node, messages: values[1], deadLetters: values[2],
-        entriesAfterSnapshot: values[3], segmentBytes: values[4], members: values[5])
+        snapshotIndex: values[3], entriesAfterSnapshot: values[4], segmentBytes: values[5],
+        members: values[6])
     }
   }
 

@@ -72,8 +72,8 @@ public struct Criteria: Hashable, Sendable {
   package var traces: ReplicaTraces?
   /// Nil unless the run measured the files of its quorum queues.
   package var storage: [ReplicaStorage]?
-  /// With `storage`: the size of each queue's largest message, where its workload has one.
-  package var largestMessages: [QueueID: Int] = [:]
+  /// The resource alarms that the nodes logged.
+  package var alarms: [AlarmPeriod] = []
   package var rules = RulesVersion.current
 
   /// Criteria.

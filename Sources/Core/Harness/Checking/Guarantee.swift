@@ -253,7 +253,7 @@ extension GuaranteeFacts {
 
   fileprivate static let diskReclaimed = GuaranteeFacts(
     promise: "a drained quorum queue frees its disk space, and holds no dead letters",
-    needs: "more than 16 MiB of messages, on RabbitMQ nodes that Stoat starts",
+    needs: "enough messages for a snapshot, on RabbitMQ nodes that Stoat starts",
     violation: "The queue kept disk space or dead letters after the drain.",
     excerpt: ExcerptRules(
       .none, reducing: .nothing("its evidence is in storage.json, not in the history"),

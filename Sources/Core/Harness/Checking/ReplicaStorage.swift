@@ -12,6 +12,8 @@ package struct ReplicaStorage: Hashable, Sendable {
   package var messages: Int
   /// Those that their target queue has not confirmed.
   package var deadLetters: Int
+  /// 0 if it has no snapshot.
+  package var snapshotIndex: Int
   package var entriesAfterSnapshot: Int
   /// Without the segment in which the snapshot ends, because Ra deletes only whole files.
   package var segmentBytes: Int
@@ -19,13 +21,14 @@ package struct ReplicaStorage: Hashable, Sendable {
   package var members: Int
 
   package init(
-    queue: String, node: NodeID, messages: Int, deadLetters: Int,
+    queue: String, node: NodeID, messages: Int, deadLetters: Int, snapshotIndex: Int,
     entriesAfterSnapshot: Int, segmentBytes: Int, members: Int
   ) {
     self.queue = queue
     self.node = node
     self.messages = messages
     self.deadLetters = deadLetters
+    self.snapshotIndex = snapshotIndex
     self.entriesAfterSnapshot = entriesAfterSnapshot
     self.segmentBytes = segmentBytes
     self.members = members
@@ -44,6 +47,7 @@ package struct ReplicaStorage: Hashable, Sendable {
       node: NodeID(field("node", \.node.rawValue, .integer(in: 1...UInt32.max))),
       messages: field("messages", \.messages, count),
       deadLetters: field("dead_letters", \.deadLetters, count),
+      snapshotIndex: field("snapshot_index", \.snapshotIndex, count),
       entriesAfterSnapshot: field("entries_after_snapshot", \.entriesAfterSnapshot, count),
       segmentBytes: field("segment_bytes", \.segmentBytes, count),
       members: field("members", \.members, count))

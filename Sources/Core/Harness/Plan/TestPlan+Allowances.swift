@@ -54,7 +54,7 @@ extension TestPlan {
   }
 
   /// Nil for a workload that chooses its own body sizes.
-  package static func largestBody(of workload: WorkloadPlan) -> Int? {
+  private static func largestBody(of workload: WorkloadPlan) -> Int? {
     let sizes = workload.settings.entries.filter {
       $0.name == "payload-min-bytes" || $0.name == "payload-max-bytes"
     }

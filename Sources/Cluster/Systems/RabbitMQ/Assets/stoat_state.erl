@@ -42,8 +42,8 @@ keep(Queues) ->
     <<>>.
 
 %% One line per local replica of a quorum queue: the queue's number, its messages, its dead letters,
-%% the entries after its snapshot, the bytes of its segment files, and its number of members. The
-%% segment that the snapshot ends in is left out, because Ra deletes only whole files.
+%% its snapshot's index, the entries after that, the bytes of its segment files, and its number of
+%% members. The segment that the snapshot ends in is left out: Ra deletes only whole files.
 %%
 %% Entries reach segment files only when the write-ahead log rolls over, so a log that is larger
 %% than Limit is rolled over first. A replica may notice new files only at its next command, so one
@@ -81,9 +81,10 @@ storage(Queues, Limit) ->
         Bytes = lists:sum(lists:map(Size, lists:sublist(Older, max(0, length(Older) - 1)) ++ Newer)),
         Bytes > Limit andalso
             ra:process_command({Server, node()}, rabbit_fifo:make_garbage_collection(), 1000),
-        io_lib:format("~w ~w ~w ~w ~w ~w~n",
+        io_lib:format("~w ~w ~w ~w ~w ~w ~w~n",
                       [Number, maps:get(num_ready_messages, Machine) + maps:get(num_checked_out, Machine),
-                       Letters, Applied - max(0, min(Applied, Snapshot)), Bytes, map_size(Members)])
+                       Letters, max(0, Snapshot), Applied - max(0, min(Applied, Snapshot)),
+                       Bytes, map_size(Members)])
     end,
     iolist_to_binary([try Describe(Number, Server) catch _:_ -> [] end
                       || {Number, Name} <- Queues, {ok, Q} <- [catch rabbit_amqqueue:lookup(Name)],
@@ -124,12 +125,15 @@ signs(Q, Parts) ->
     IsMember = amqqueue:get_type(Q) =:= rabbit_quorum_queue
         andalso lists:member(node(), members(maps:get(nodes, amqqueue:get_type_state(Q)))),
     Consumers = records(consumer, [State || {replica, _, State} <- Parts]),
+    Leaders = [State || {replica, _, {leader, State}} <- Parts],
+    Workers = [element(2, Consumer) || Consumer <- records(dlx_consumer, Leaders)],
     Streams = records(stream, [State || {coordinator, _, State} <- Parts]),
     Channels = [Pid || {channel, Pid, State} <- Parts, records(stream_client, State) =/= []],
     IsListening = fun(Pid) -> entries({Pid, leader}, Streams) ++ entries(Pid, Streams) =/= [] end,
     Signs = [
         {"incomplete", lists:keymember(unavailable, 3, Parts)},
         {"missing-replica", IsMember andalso not lists:keymember(replica, 1, Parts)},
+        {"remote-dead-letter-worker", [W || W <- Workers, node(W) =/= node()] =/= []},
         {"suspected-consumer", [C || C <- Consumers, element(3, C) =:= suspected_down] =/= []},
         {"stream-election", [S || S <- Streams, element(3, S) > 1] =/= []},
         {"forgotten-listener", Streams =/= [] andalso not lists:all(IsListening, Channels)}],
@@ -139,7 +143,7 @@ members(Nodes) when is_map(Nodes) -> maps:keys(Nodes);
 members(Nodes) -> Nodes.
 
 records(Name, State) ->
-    find(fun(Term) -> is_tuple(Term) andalso tuple_size(Term) > 4 andalso element(1, Term) =:= Name end,
+    find(fun(Term) -> is_tuple(Term) andalso tuple_size(Term) > 3 andalso element(1, Term) =:= Name end,
          State).
 
 %% The outermost parts of a term that match.

@@ -131,6 +131,9 @@ unwrap(Entry) -> {maps:get(ts, element(2, Entry), 0), {element(1, Entry), elemen
 describe({enqueue, Pid, Sequence, Message}, _, State) -> enqueue(Pid, Sequence, Message, State);
 describe({e, Sequence, Message, _}, Pid, State) -> enqueue(Pid, Sequence, Message, State);
 describe({requeue, _, _, _, _, Message}, _, _) -> {<<"requeue">>, identify(Message)};
+%% A consumer's arguments may have secrets.
+describe({checkout, Consumer, Specification, _}, _, _) ->
+    {<<"other">>, text({checkout, Consumer, Specification})};
 %% The most frequent command is worth a faster way to print it.
 describe({settle, Key, _} = Command, _, _) when is_integer(Key) ->
     {<<"other">>, io_lib:write(Command, 12)};
