@@ -2,7 +2,7 @@ package import Environment
 package import Harness
 package import Operations
 
-/// A system that shows its alarms, and the files and the internal states of its queues at the end of a run.
+/// A system that shows its alarms, and the files and states of its queues, at the end of a run.
 package protocol ReplicaInspection: System {
   /// The node's replicas of these quorum queues.
   func storage(of queues: [QueuePlan], on node: NodeID)

@@ -1,6 +1,6 @@
-"""A consumer of a stream skips messages after a delay in osiris_log:init_offset_reader, a delay in osiris_log:accept_chunk and a lost client connection.
+"""A stream consumer skips messages if its offset arrives on the replica while it subscribes.
 
-Start it with run.sh. With --control, it leaves out the step "Reset the client connections of n2".
+Start it with run.sh. With --control, it does not suspend the consumer's channel.
 """
 
 import itertools
@@ -126,19 +126,20 @@ for queue, node in itertools.product(["stream1"], ["n1", "n2", "n3"]):
     start(read_stream, queue, node, prefetch=100, failover=["n1", "n2", "n3"])
 assert within(60, lambda: confirmed), "no publish is confirmed"
 await_publishes(60, at_most=4)
-# On n3, suspend the next caller of osiris_log:init_offset_reader(next, _, 2) for 9 s.
-failpoint("n3", "{osiris_log, init_offset_reader, [next, '_', 2]}, hold, #{timeout => 180000, hold => 9000, repeat => 0, fatal => false, label => \"Failpoint 0\"}")
+if not CONTROL:
+    # On n3, suspend the next caller of osiris_log:init_offset_reader(next, _, 2) for 9 s.
+    failpoint("n3", "{osiris_log, init_offset_reader, [next, '_', 2]}, hold, #{timeout => 180000, hold => 9000, repeat => 0, fatal => false, label => \"Failpoint 0\"}")
 await_publishes(30, at_most=2)
 # On n3, suspend the next caller of osiris_log:accept_chunk/2 for 9 s.
 failpoint("n3", "{osiris_log, accept_chunk, ['_', '_']}, hold, #{timeout => 180000, hold => 9000, repeat => 0, fatal => false, label => \"Failpoint 1\"}")
 assert within(60, lambda: was_called("Failpoint 1")), "no such call came"
 await_publishes(59, at_most=3)
+# Reset the client connections of n2.
+on("client", "nft add element ip faults rejected { n2 }")
+await_publishes(31, at_most=2)
+on("client", "nft flush set ip faults rejected")
 if not CONTROL:
-    # Reset the client connections of n2.
-    on("client", "nft add element ip faults rejected { n2 }")
-    await_publishes(31, at_most=2)
-    on("client", "nft flush set ip faults rejected")
-assert within(60, lambda: was_called("Failpoint 0")), "no such call came"
+    assert within(60, lambda: was_called("Failpoint 0")), "no such call came"
 await_publishes(300, at_most=16)
 bug = find_skipped_offsets(["stream1"], 20)
 print(f"BUG: {bug}" if bug else f"The bug did not show in {len(confirmed)} messages.")
