@@ -56,8 +56,9 @@ export RABBITMQ_MNESIA_BASE=$PWD/data RABBITMQ_LOG_BASE=$PWD/log
 export RABBITMQ_CONF_ENV_FILE=/dev/null RABBITMQ_CONFIG_FILES=/dev/null
 # All nodes share the cores, so they must not bind their schedulers to the same ones.
 export RABBITMQ_SCHEDULER_BIND_TYPE=u
-if [[ -f stoat_failpoint.erl ]]; then
-  erl -compile stoat_failpoint
+# A script with failpoints comes with their module.
+if compgen -G '*.erl' >/dev/null; then
+  erl -make
   # With one scheduler, a caller is suspended as soon as it yields.
   export RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="-pa $PWD +S 1:1"
 fi
