@@ -35,8 +35,6 @@ package struct ProgressChecker: Checker {
   /// What it judges.
   package static let guarantees: [Guarantee] = [.progress]
 
-  private static let unblockingTime = Duration.seconds(5)
-
   private let header: HistoryHeader
   private let criteria: Criteria
   private var vacuity: VacuityGuard
@@ -49,7 +47,7 @@ package struct ProgressChecker: Checker {
     self.criteria = criteria
     vacuity = VacuityGuard(criteria: criteria)
     monitor = criteria.liveness.flatMap {
-      ProgressMonitor($0, header: header, rules: criteria.rules)
+      ProgressMonitor($0, header: header, rules: criteria.rules, alarms: criteria.alarms)
     }
   }
 
@@ -83,16 +81,6 @@ package struct ProgressChecker: Checker {
     return CheckerReport(findings: findings, measures: [])
   }
 
-  /// An alarm blocks publishers only. It explains nothing once it has been over for a while.
-  private func alarm(during stall: Witness) -> AlarmPeriod? {
-    guard stall.symptom == .noConfirms else { return nil }
-    let origin = header.originUnixNanoseconds
-    let (start, end) = (stall.from + Self.unblockingTime, stall.to)
-    return criteria.alarms.first {
-      $0.from - origin < end.nanoseconds && $0.until - origin > start.nanoseconds
-    }
-  }
-
   private func finding(
     of queue: QueueProgress, _ stalls: [ProgressMonitor.Stall], isPolled: Bool, deadline: Duration
   ) -> Finding {
@@ -102,8 +90,8 @@ package struct ProgressChecker: Checker {
       let (from, to) = (stall.witness.from, stall.witness.to)
       if let late = lag.doubt(from: from, to: to, unseen: deadline / 4, ignoring: deadline / 4) {
         doubt = "a client made no progress, but \(late)"
-      } else if let alarm = alarm(during: stall.witness) {
-        doubt = "a publisher got no confirm, but \(alarm.node) logged a resource alarm at the time"
+      } else if let node = stall.alarmedNode {
+        doubt = "a publisher got no confirm, but \(node) logged a resource alarm at the time"
       } else if stall.mayBeAlarm {
         doubt = "no publisher got a confirm, but a resource alarm may have blocked them"
       } else {

@@ -13,6 +13,8 @@ struct ProgressMonitor: Sendable {
     var witness: Witness
     /// Whether a resource alarm, which no history records, would explain it.
     var mayBeAlarm = false
+    /// A node that logged an alarm, without whose time the stall is shorter than the deadline.
+    var alarmedNode: NodeID?
   }
 
   private struct Client: Sendable {
@@ -22,6 +24,8 @@ struct ProgressMonitor: Sendable {
     var publisher = PublisherProgress()
     var consumer = ConsumerProgress()
     var isReported = false
+    /// Whether a stall during a logged alarm has been collected.
+    var wasBlocked = false
     /// A stall that has not ended, although it is no violation so far.
     var suspicion: Stall?
     /// Whether it was owed progress when the load ended.
@@ -41,7 +45,12 @@ struct ProgressMonitor: Sendable {
   /// A client that makes no progress for this long is suspected.
   private static let patience = Duration.seconds(5)
 
+  /// How long publishers may stay blocked after an alarm has ended.
+  private static let unblockingTime = Duration.seconds(5)
+
   private let rules: RulesVersion
+  private let alarms: [AlarmPeriod]
+  private let origin: Int64
   private let index: HistoryIndex
   private let deadline: Duration
   /// By queue: whether a nack is a proper answer, because it or a queue with the same binding
@@ -64,10 +73,12 @@ struct ProgressMonitor: Sendable {
   private var lastConfirm = Instant.zero
 
   /// Nil if the plan does not have the queues of the header.
-  init?(_ plan: LivenessPlan, header: HistoryHeader, rules: RulesVersion) {
+  init?(_ plan: LivenessPlan, header: HistoryHeader, rules: RulesVersion, alarms: [AlarmPeriod]) {
     let index = HistoryIndex(header: header)
     self.index = index
     self.rules = rules
+    self.alarms = alarms
+    origin = header.originUnixNanoseconds
     deadline = plan.progressDeadline
     let rejecting = Set(
       plan.queues.filter(\.dropPolicy.rejectsPublishes).map { $0.options.fanOut ?? $0.id })
@@ -293,8 +304,13 @@ struct ProgressMonitor: Sendable {
     guard isHealthy, !clients[place].isReported,
       let stall = stall(of: clients[place], at: now, deadline: deadline)
     else { return }
-    clients[place].isReported = true
-    stalls.append(stall)
+    if stall.alarmedNode == nil {
+      clients[place].isReported = true
+      stalls.append(stall)
+    } else if !clients[place].wasBlocked {
+      clients[place].wasBlocked = true
+      stalls.append(stall)
+    }
   }
 
   private func suspicion(of client: Client, at now: Instant) -> Stall? {
@@ -311,7 +327,12 @@ struct ProgressMonitor: Sendable {
   private func stall(of client: Client, at now: Instant, deadline: Duration) -> Stall? {
     let calmSince = condition.lastChange
     if let start = client.publisher.stallStart(calmSince: calmSince, deadline: deadline) {
-      var found = makeStall(.noConfirms, client, "kept publishing in vain", from: start, to: now)
+      let alarm = lastAlarm(before: now)
+      let unblocked = client.publisher.stallStart(
+        calmSince: max(calmSince, alarm?.unblockedAt ?? calmSince), deadline: deadline)
+      var found = makeStall(
+        .noConfirms, client, "kept publishing in vain", from: unblocked ?? start, to: now)
+      if unblocked == nil { found.alarmedNode = alarm?.node }
       found.mayBeAlarm = lastConfirm <= start + .seconds(1) && isAlarmPlausible
       return found
     }
@@ -332,6 +353,14 @@ struct ProgressMonitor: Sendable {
       starved.symptom, client,
       "was subscribed, held no message and received none (\(meanwhile): \(others))",
       from: starved.start, to: now)
+  }
+
+  /// Of the alarms that have begun, the one that ends last. An alarm blocks publishers only.
+  private func lastAlarm(before now: Instant) -> (node: NodeID, unblockedAt: Instant)? {
+    let begun = alarms.filter { $0.from - origin < now.nanoseconds }
+    guard let last = begun.max(by: { $0.until < $1.until }) else { return nil }
+    let end = Instant(nanoseconds: min(max(last.until - origin, 0), now.nanoseconds))
+    return last.until < origin ? nil : (last.node, end + Self.unblockingTime)
   }
 
   private var isAlarmPlausible: Bool {

@@ -64,6 +64,14 @@ import Testing
     #expect(judgement?.name == (isExplained ? "unknown" : "violated"))
   }
 
+  @Test func aStallThatOutlastsAnAlarmByTheDeadlineIsAViolation() throws {
+    let alarm = AlarmPeriod(node: NodeID(3), from: 10_000_000_000, until: 20_000_000_000)
+    let report = run(seconds: 70, with: .noConfirms).check(alarms: [alarm])
+    let finding = try #require(report.finding(.progress, of: QueueID(0)))
+    #expect(finding.judgement == .violated)
+    #expect(finding.witnesses.first?.from == .zero + .seconds(25))
+  }
+
   @Test func aQueueWhoseLeaderIsDownPromisesNothing() {
     var run = LivenessStory()
     run.lead(by: 1)
