@@ -37,6 +37,7 @@ struct BoundQueue: Sendable {
   /// A transient queue is known to last only as long as one subscription.
   private struct Subscription: Sendable {
     let start: Instant
+    let node: NodeID
     var isOpen = true
     /// When each fence was published, and when it was received or returned.
     var audits: [(sent: Instant, done: Instant)] = []
@@ -59,6 +60,11 @@ struct BoundQueue: Sendable {
       + template.churnedName(node: home, number: number)
   }
 
+  /// A transient queue is declared again on the node to which its client has failed over.
+  func location(at time: Instant) -> NodeID {
+    isDurable ? home : subscriptions.last { $0.start <= time }?.node ?? home
+  }
+
   /// Returns whether `message` is one of its fences.
   mutating func observe(
     _ operation: RoutingOperation, _ stage: ChurnOperation.Stage, _ message: MessageID,
@@ -67,7 +73,7 @@ struct BoundQueue: Sendable {
     let (binding, last) = (operation.subject ?? 0, subscriptions.count - 1)
     switch (operation.function, stage) {
     case (.declare, _): isDurable = true
-    case (.subscribe, .ok): subscriptions.append(Subscription(start: now))
+    case (.subscribe, .ok): subscriptions.append(Subscription(start: now, node: node))
     case (.close, _): if last >= 0 { subscriptions[last].isOpen = false }
     case (.bind, .invoke), (.unbind, .invoke):
       let pending = changes[binding].last.map {
@@ -93,7 +99,7 @@ struct BoundQueue: Sendable {
 
   /// Whether a classic queue's last audit should have covered a message published at this time.
   func owesAudit(since start: Instant, _ stability: ClusterStability) -> Bool {
-    if stability.gone.contains(home) { return false }
+    if stability.gone.contains(location(at: start)) { return false }
     return isDurable
       || (subscriptions.last?.start ?? start < start && stability.hasRecovered(by: start))
   }

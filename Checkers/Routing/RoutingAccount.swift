@@ -119,7 +119,8 @@ struct RoutingAccount {
     case .bound: isBound = true
     }
     let audit = queue.audit(after: span)
-    let home: NodeID? = queue.isDurable && template.kind == .mirrored ? nil : queue.home
+    let home =
+      queue.isDurable && template.kind == .mirrored ? nil : queue.location(at: span.lowerBound)
     return Candidate(
       queue: index, isBound: isBound, audit: audit,
       ifRouted: outcome(in: queue, since: message.start, audit: audit, isReplicated: isReplicated),
@@ -133,7 +134,7 @@ struct RoutingAccount {
     let later = start...max(start, end)
     if !queue.isDurable {
       let hasEnded = audit == nil && !queue.owesAudit(since: start, stability)
-      let survival = stability.survival(ofTransientOn: queue.home, in: later)
+      let survival = stability.survival(ofTransientOn: queue.location(at: start), in: later)
       if hasEnded || survival == .unreachable { return .dropped(.transientQueue) }
       if survival == .uncertain { return nil }
     } else if !isReplicated, stability.disturbances(in: later).contains(where: \.destroysData) {

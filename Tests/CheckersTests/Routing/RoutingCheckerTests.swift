@@ -40,6 +40,7 @@ import Testing
       switch word.prefix(while: { $0 != "?" }) {
       case "durable": record(.declare, .ok)
       case "subscribe": record(.subscribe, .ok)
+      case "fail-over": record(.subscribe, .ok, node: 2)
       case "close": record(.close, .ok)
       case "bind": record(.bind, .invoke, end, subject: 3)
       case "unbind": record(.unbind, .invoke, end, subject: 3)
@@ -154,6 +155,12 @@ import Testing
     let account = report(script, kind: .plain, checker: Ledger.self).accounts.first
     #expect(account?.missing.map(\.placement) == [placement].compactMap(\.self))
     #expect(account?.undecided.count == (placement == nil ? 1 : 0))
+  }
+
+  @Test func aTransientQueueMovesWithItsClient() throws {
+    let steps = "subscribe close fail-over bind publish kill start wait fence"
+    let account = try #require(report(steps, kind: .quorum, checker: Ledger.self).accounts.first)
+    #expect(account.missing.map(\.placement) == [.dropped(.transientQueue)])
   }
 
   @Test func aPeersFailureLeavesATransientCopyUndecided() throws {
