@@ -11,7 +11,8 @@ import Testing
   @Test(
     arguments: [
       ([" stream-election", ""], true), ([" forgotten-listener", ""], false), (["", ""], false),
-      (["", " incomplete"], true), (["", nil], true), ([nil, nil], true),
+      (["", " incomplete"], true), (["", " unavailable-channel"], false), (["", nil], true),
+      ([nil, nil], true),
     ] as [([String?], Bool)])
   func onlyCompleteStatesRuleASignOut(signs: [String?], isAllowed: Bool) {
     let files = signs.map { found in
@@ -31,6 +32,20 @@ import Testing
       KnownMatch(loss, version: "4.3.6") { $0 != missing }.bugs.map(\.scenario)
     }
     #expect(matches == [["stream-sequence-gap"], [], []])
+  }
+
+  @Test func eachSubscriptionHasOneFirstDelivery() {
+    let (client, session, queue) = (ClientID(0), SessionID(0), QueueID(0))
+    let receipt = Receipt(
+      session: session, tag: 1, message: MessageID(client: client, sequence: 0), redelivered: false)
+    let delivery = Event.delivered(Delivery(queue: queue, receipt: receipt))
+    let consume = Event.invoked(
+      Invocation(
+        operation: OperationID(0), client: client, queue: queue, action: .consume(prefetch: 1)))
+    let opening = SessionOpening(session: session, client: client, node: NodeID(1))
+    let events = [.sessionOpened(opening), consume, delivery, delivery, consume, delivery]
+      .enumerated().map { TimedEvent(at: .zero + .seconds($0), $1) }
+    #expect(StreamSigns(of: events).firstDeliveries == [events[2].at, events[5].at])
   }
 
   @Test func aConfirmIsLateIfItWaitedOrItsPublisherOvertookIt() {

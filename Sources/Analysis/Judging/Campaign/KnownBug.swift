@@ -28,7 +28,7 @@ package struct KnownBug: Hashable, Sendable {
     case state(StateSign)
     /// They were saved, and have it.
     case requiredState(StateSign)
-    /// Each lost message that has a witness was confirmed late, as a resent one is.
+    /// Each lost message was confirmed late, as a resent one is.
     case lateConfirms
     /// A reader of a stream skipped offsets only when it subscribed.
     case skipAtSubscription

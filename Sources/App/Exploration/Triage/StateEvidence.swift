@@ -32,10 +32,12 @@ struct StateEvidence {
     signs[queue]?.joined().contains(sign.rawValue[...]) == true
   }
 
-  /// False only if all nodes have shown all their processes, and none has the sign.
+  /// False only if all nodes have shown the processes that could have it, and none has the sign.
   func allows(_ sign: KnownBug.StateSign, in queue: QueueID) -> Bool {
     let reports = signs[queue] ?? []
+    let doubts =
+      sign == .forgottenListener ? ["incomplete", "unavailable-channel"] : ["incomplete"]
     return reports.count < nodeCount
-      || reports.joined().contains { $0 == sign.rawValue || $0 == "incomplete" }
+      || reports.joined().contains { $0 == sign.rawValue || doubts.contains(String($0)) }
   }
 }

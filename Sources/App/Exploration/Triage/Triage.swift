@@ -1,21 +1,32 @@
 import Features
 import Workloads
 import Harness
+import HistoryFormats
 import Judging
 import Operations
+import RunFiles
 import Store
 
 /// Makes one finding of a crash and the crashes that it caused, and looks each finding up in the
 /// track record. Signatures stay as they are, because nightly stores identify findings by them.
-struct Triage {
+final class Triage {
   private let run: RunResult
   private let plan: TestPlan
   private let directory: RunDirectory
-  private let states: StateEvidence
+  private lazy var states = StateEvidence(in: directory, of: plan.nodes)
+  private lazy var streamSigns = try? StreamSigns(in: directory)
+  /// The run's queues with a witness of every violation; nil if the history cannot be read.
+  private lazy var fullyWitnessed: [QueueResult]? = {
+    var plan = plan
+    plan.criteria.witnessLimit = .max
+    guard let reader = try? HistoryFile.open(directory.history),
+      let judged = try? HistoryCheck(path: directory.path, reader: reader, plan: plan).judged()
+    else { return nil }
+    return RunResult(judged, in: directory.path, environment: [], reproduce: "").queues
+  }()
 
   init(_ run: RunResult, plan: TestPlan, in path: String) {
     directory = RunDirectory(existing: path)
-    states = StateEvidence(in: directory, of: plan.nodes)
     self.run = run
     self.plan = plan
   }
@@ -94,9 +105,13 @@ struct Triage {
       }
   }
 
-  private func witnesses(of guarantee: Guarantee, in names: [String]) -> [Witness] {
-    run.queues.filter { names.contains($0.description.name) }
-      .flatMap { $0.finding(guarantee)?.witnesses ?? [] }
+  /// One for each violation; nil if they are not available.
+  private func witnesses(of guarantee: Guarantee, in names: [String]) -> [Witness]? {
+    func findings(of queues: [QueueResult]) -> [Finding] {
+      queues.filter { names.contains($0.description.name) }.compactMap { $0.finding(guarantee) }
+    }
+    let isComplete = findings(of: run.queues).allSatisfy { $0.witnesses.count >= $0.violations }
+    return (isComplete ? run.queues : fullyWitnessed).map { findings(of: $0).flatMap(\.witnesses) }
   }
 
   private func holds(_ condition: KnownBug.Condition, for names: [String], crash: CrashReport?)
@@ -135,12 +150,11 @@ struct Triage {
       return queues.isEmpty || queues.contains { states.allows(sign, in: $0.id) }
     case .requiredState(let sign): return queues.contains { states.has(sign, in: $0.id) }
     case .lateConfirms:
-      let lost = witnesses(of: .atLeastOnce, in: names).compactMap(\.message)
-      guard !lost.isEmpty, let signs = try? StreamSigns(in: directory) else { return true }
-      return lost.allSatisfy(signs.confirmedLate.contains)
+      guard let lost = witnesses(of: .atLeastOnce, in: names), let streamSigns else { return false }
+      return lost.compactMap(\.message).allSatisfy(streamSigns.confirmedLate.contains)
     case .skipAtSubscription:
-      guard let signs = try? StreamSigns(in: directory) else { return true }
-      return witnesses(of: .noSkips, in: names).map(\.to).allSatisfy(signs.firstDeliveries.contains)
+      guard let skips = witnesses(of: .noSkips, in: names), let streamSigns else { return false }
+      return skips.map(\.to).allSatisfy(streamSigns.firstDeliveries.contains)
     case .stall(let symptoms): return !stalls(of: names).isDisjoint(with: symptoms)
     }
   }
