@@ -1,32 +1,40 @@
 #!/usr/bin/python3
-"""Traces two quorum queues through a node's crash, and compares the traces with the clients' history.
+"""Traces three quorum queues through a node's crash, and compares the traces with the clients' history.
 
     replica_traces.py STOAT VERSION
 
 Before RabbitMQ 4.1.1, the replicas of the queue with 48 consumers diverge, and those of the queue
-with 12 do not. This program reads the traces and the history itself.
+with 12 do not. The third queue loses its backlog to a purge that Stoat knows nothing about. This
+program reads the traces and the history itself.
 """
 
 import json
+import re
 import subprocess
 import sys
 import tempfile
+import time
 from collections import defaultdict
 from pathlib import Path
 
+import pika
+
 SCENARIO = """
 name: diverge
-summary: Kill a follower of two queues whose consumers hold messages.
+summary: Kill a follower of queues whose consumers hold messages.
 groups:
   - types: [quorum]
     workload: {name: queue, set: {consumers-per-node: 16, publish-interval: 50ms, hold: 2s}}
   - types: [quorum]
     workload: {name: queue, set: {consumers-per-node: 4, publish-interval: 100ms, hold: 200ms}}
+  - types: [quorum]
+    workload: {name: queue, set: {consumers-per-node: 1, prefetch: 1, publish-interval: 50ms, hold: 80ms}}
 tail: 4s
 steps:
   - {at: 4s, fault: kill, target: n3}
   - {after: 2s, fault: start, target: n3}
 """
+PURGED = "stoat.diverge.g2.quorum"
 
 
 def read_traces(run):
@@ -63,15 +71,48 @@ def read_history(path):
     return seen
 
 
+def purge_backlog(process, directory):
+    """Purges the third queue once it has a backlog, and returns the number of messages that RabbitMQ removed."""
+    while process.poll() is None:
+        time.sleep(0.2)
+        try:
+            (path,) = directory.glob("runs/2*/nodes/n1/config/rabbitmq.conf")
+            settings = dict(re.findall(r"(?m)^(\S+) = (\S+)$", path.read_text()))
+            port = next(value for key, value in settings.items() if key.startswith("listeners.tcp."))
+            login = pika.PlainCredentials(settings.get("default_user", "guest"), settings.get("default_pass", "guest"))
+            address = pika.ConnectionParameters("127.0.0.1", int(port.split(":")[-1]), credentials=login)
+            with pika.BlockingConnection(address) as connection:
+                channel = connection.channel()
+                if channel.queue_declare(PURGED, passive=True).method.message_count >= 10:
+                    return channel.queue_purge(PURGED).method.message_count
+        except (ValueError, StopIteration, pika.exceptions.AMQPError):
+            continue  # The node is still starting.
+    return 0
+
+
+def compare_losses(queue, seen, enqueued, removed, count):
+    """The clients, the replicas and RabbitMQ's answer to the purge agree on what was lost."""
+    purged = {message for index, message in enqueued.items() if index not in removed}
+    assert len(purged) == count > 0, (purged, count)
+    assert seen["confirmed"] - seen["delivered"] == purged & seen["confirmed"]
+    loss = next(each for each in queue["findings"] if each["guarantee"] == "at-least-once")
+    assert loss["violations"] == len(purged & seen["confirmed"]), loss
+    located = r"n1, n2(, n3)? removed it at Raft index \d+ with \S*purge"
+    assert loss["witnesses"] and all(re.search(located, each["text"]) for each in loss["witnesses"]), loss
+
+
 def main(stoat, version, directory):
     def run(*words):
         return subprocess.run([stoat, *words], cwd=directory, capture_output=True, text=True, check=False)
 
     (directory / "s.yaml").write_text(SCENARIO)
-    result = run("compare", "--rabbitmq", version, "--scenario", "s.yaml", "--trace", "--no-control")
-    assert result.returncode == 1, result.stdout + result.stderr
+    command = [stoat, "compare", "--rabbitmq", version, "--scenario", "s.yaml", "--trace", "--no-control"]
+    with (directory / "output").open("w") as output:
+        process = subprocess.Popen(command, cwd=directory, stdout=output, stderr=output)
+        purged_count = purge_backlog(process, directory)
+    assert process.wait() == 1, (directory / "output").read_text()
     latest = directory / "runs/latest"
-    many, few = json.loads((latest / "results.json").read_text())["run"]["queues"]
+    many, few, purged = json.loads((latest / "results.json").read_text())["run"]["queues"]
     findings = [
         next(each for each in queue["findings"] if each["guarantee"] == "state-machine-safety")
         for queue in (many, few)
@@ -88,6 +129,7 @@ def main(stoat, version, directory):
         assert seen["confirmed"] | seen["delivered"] <= applied <= seen["published"], queue
     # The drained queue that has not diverged has removed exactly what it has enqueued.
     assert set(enqueued[few["name"], "n1"]) == removed[few["name"], "n1"]
+    compare_losses(purged, history[PURGED], enqueued[PURGED, "n1"], removed[PURGED, "n1"], purged_count)
 
     assert run("verify", "runs/latest").returncode == 0
     (latest / "traces/n2.tsv").unlink()

@@ -187,6 +187,14 @@ digest(_, #state{returns = Returns} = State) ->
 %% This hash is the same on all nodes and Erlang releases, and ignores the order of maps.
 digest(Term) -> 1 + erlang:phash2(Term, (1 bsl 32) - 1).
 
-text(Term) -> string:slice(io_lib:format("~0P", [Term, 12]), 0, 200).
+text(Term) -> unicode:characters_to_binary(string:slice(format(Term), 0, 200)).
+
+%% A command's list of message IDs must not be taken for a string.
+format(Tuple) when is_tuple(Tuple) ->
+    Field = fun(List) when is_list(List) -> io_lib:write(List, 12);
+               (Term) -> io_lib:format("~0P", [Term, 10])
+            end,
+    [${, lists:join($,, lists:map(Field, tuple_to_list(Tuple))), $}];
+format(Term) -> io_lib:format("~0P", [Term, 12]).
 
 printable(Name) -> << <<(max(Byte, $\s))>> || <<Byte>> <= Name >>.
