@@ -48,12 +48,11 @@ struct ReplicaEvidence: Sendable {
   /// A crash may concern any queue.
   func saveStates(ofFailuresIn run: RunResult) async {
     let hasCrashed = !run.timeline.unexplainedCrashEvents.isEmpty
-    let failing = run.queues.filter { queue in
-      hasCrashed
-        || queue.findings.contains { $0.judgement == .violated && $0.guarantee != .cleanLogs }
-          && run.verdict != .valid
-        || queue.findings.contains { $0.judgement == .violated && queue.concerns($0.guarantee) }
-    }.map(\.description.id)
+    func hasFailed(_ queue: QueueResult) -> Bool {
+      let violated = queue.findings.filter { $0.judgement == .violated }.map(\.guarantee)
+      return violated.contains { queue.concerns($0) || run.verdict != .valid && $0 != .cleanLogs }
+    }
+    let failing = run.queues.filter { hasCrashed || hasFailed($0) }.map(\.description.id)
     if failing.isEmpty { return }
     for (node, text) in await onEachNode({ try await system.copiedStates(of: failing, on: $0) }) {
       try? RunDirectory.makeDirectories(directory.states)

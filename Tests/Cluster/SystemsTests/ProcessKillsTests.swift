@@ -16,4 +16,17 @@ import Testing
     let entry = "1970-01-01 00:00:\(second)00000+00:00 [error] <0.7.0> crasher: exception \(reason)"
     #expect(kills.explain(entry, of: NodeID(node)) == isExplained)
   }
+
+  @Test(arguments: [
+    ("14.9", 1, "exit: killed", true), ("15.1", 1, "exit: killed", false),
+    ("12.0", 2, "exit: killed", false), ("12.0", 1, "error: no match of right hand side", false),
+  ])
+  func aLongerAftermathExplainsNoOtherCrash(
+    second: String, node: UInt32, reason: String, isExplained: Bool
+  ) {
+    var kills = ProcessKills()
+    kills.add(on: NodeID(1), at: 10_000_000_000, aftermath: .seconds(5))
+    let entry = "1970-01-01 00:00:\(second)00000+00:00 [error] <0.7.0> crasher: exception \(reason)"
+    #expect(kills.explain(entry, of: NodeID(node)) == isExplained)
+  }
 }

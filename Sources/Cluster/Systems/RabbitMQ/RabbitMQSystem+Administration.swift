@@ -63,6 +63,7 @@ extension RabbitMQSystem: QueueAdministration {
     let expression = """
       {ok, Q} = rabbit_amqqueue:lookup(\(QualifiedName.resource(queue.name.erlangBinary))),
       case \(move) of {migrated, _} -> <<>>; {ok, _} -> <<>>;
+        {not_migrated, already_leader} -> <<>>;
         Other -> iolist_to_binary(io_lib:format("~0p", [Other])) end
       """
     let refused = try await onAnyNode(
