@@ -24,7 +24,7 @@ package import Operations
 /// among the healthy nodes and no automatic sync; it is not checked after `wipe`, `replace-node`,
 /// `disk-full` or `disk-error`.
 ///
-/// A publisher's stall during a logged alarm gives unknown. Not every system logs its alarms, so a
+/// A publisher's stall during a logged alarm gives unknown. Unless all logs were read, a
 /// stall of all publishers also does before the first fault, with a backlog of 10,000 messages, or
 /// with the user's own memory or disk limit. So does a harness lag of a quarter of the deadline,
 /// and a client that never recovers from a stall that a later fault or low traffic kept from being

@@ -49,7 +49,7 @@ struct ProgressMonitor: Sendable {
   private static let unblockingTime = Duration.seconds(5)
 
   private let rules: RulesVersion
-  private let alarms: [AlarmPeriod]
+  private let alarms: AlarmLog
   private let origin: Int64
   private let index: HistoryIndex
   private let deadline: Duration
@@ -73,7 +73,7 @@ struct ProgressMonitor: Sendable {
   private var lastConfirm = Instant.zero
 
   /// Nil if the plan does not have the queues of the header.
-  init?(_ plan: LivenessPlan, header: HistoryHeader, rules: RulesVersion, alarms: [AlarmPeriod]) {
+  init?(_ plan: LivenessPlan, header: HistoryHeader, rules: RulesVersion, alarms: AlarmLog) {
     let index = HistoryIndex(header: header)
     self.index = index
     self.rules = rules
@@ -357,14 +357,15 @@ struct ProgressMonitor: Sendable {
 
   /// Of the alarms that have begun, the one that ends last. An alarm blocks publishers only.
   private func lastAlarm(before now: Instant) -> (node: NodeID, unblockedAt: Instant)? {
-    let begun = alarms.filter { $0.from - origin < now.nanoseconds }
+    let begun = alarms.periods.filter { $0.from - origin < now.nanoseconds }
     guard let last = begun.max(by: { $0.until < $1.until }) else { return nil }
     let end = Instant(nanoseconds: min(max(last.until - origin, 0), now.nanoseconds))
     return last.until < origin ? nil : (last.node, end + Self.unblockingTime)
   }
 
   private var isAlarmPlausible: Bool {
-    hasOwnAlarmLimits || condition.faults.lastEvent == nil
+    if alarms.isComplete { return false }
+    return hasOwnAlarmLimits || condition.faults.lastEvent == nil
       || queues.contains { $0.backlog >= Self.largeBacklog }
   }
 

@@ -25,11 +25,9 @@ struct ReplicaEvidence: Sendable {
   /// states in any case.
   func collect(afterDrainOf queues: [QueuePlan]) async {
     _ = await onEachNode { try await system.copyStates(of: queues, on: $0) }
-    let alarms = await onEachNode { await system.alarmPeriods(of: $0) }.flatMap(\.value)
-    if !alarms.isEmpty {
-      let text = AlarmPeriod.fileCodec.write(alarms).text(pretty: true)
-      try? directory.write(Array(text.utf8), to: directory.alarms)
-    }
+    let logs = await onEachNode { await system.loggedAlarms(of: $0) }.map(\.value)
+    let alarms = AlarmLog(logs.flatMap(\.periods), isComplete: logs.allSatisfy(\.isComplete))
+    try? directory.write(AlarmLog.codec.write(alarms).bytes(pretty: true), to: directory.alarms)
     let quorumQueues = queues.filter { $0.kind == .quorum }
     if quorumQueues.isEmpty { return }
     let clock = MonotonicClock()

@@ -126,7 +126,7 @@ package struct HistoryCheck {
       plan.criteria.storage = try read(directory.storage, by: ReplicaStorage.fileCodec)
     }
     if self.plan != nil, Paths.isFile(directory.alarms) {
-      plan.criteria.alarms = try read(directory.alarms, by: AlarmPeriod.fileCodec)
+      plan.criteria.alarms = try read(directory.alarms, by: AlarmLog.codec)
     }
     let attribution =
       try losses ?? plan.application.map { _ in try attributeLosses(under: plan).losses }

@@ -8,7 +8,7 @@ package protocol ReplicaInspection: System {
   func storage(of queues: [QueuePlan], on node: NodeID)
     async throws(SystemFailure) -> [ReplicaStorage]
   /// The resource alarms of its own that the node has logged during the run.
-  func alarmPeriods(of node: NodeID) async -> [AlarmPeriod]
+  func loggedAlarms(of node: NodeID) async -> AlarmLog
   /// Makes the node copy the states of these queues' replicas and channels, in its own memory.
   func copyStates(of queues: [QueuePlan], on node: NodeID) async throws(SystemFailure)
   /// The latest copies as text, without message bodies.

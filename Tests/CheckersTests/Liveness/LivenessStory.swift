@@ -111,7 +111,7 @@ struct LivenessStory {
   }
 
   /// Ends the run and checks it.
-  func check(system: String = "rabbitmq 3.13.7", alarms: [AlarmPeriod] = []) -> SuiteReport {
+  func check(system: String = "rabbitmq 3.13.7", alarms: AlarmLog = AlarmLog()) -> SuiteReport {
     var ended = story
     ended.add(.phase(.drain))
     ended.drained(1)

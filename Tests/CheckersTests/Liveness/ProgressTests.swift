@@ -60,16 +60,28 @@ import Testing
       node: NodeID(3), from: Int64(seconds.from) * 1_000_000_000,
       until: Int64(seconds.until) * 1_000_000_000)
     let isExplained = flaw.symptom == .noConfirms && seconds.until > 1 && seconds.from < 900
-    let judgement = run(with: flaw).check(alarms: [alarm]).judgement(.progress, flaw.queue)
+    let judgement = run(with: flaw).check(alarms: AlarmLog([alarm])).judgement(
+      .progress, flaw.queue)
     #expect(judgement?.name == (isExplained ? "unknown" : "violated"))
   }
 
   @Test func aStallThatOutlastsAnAlarmByTheDeadlineIsAViolation() throws {
     let alarm = AlarmPeriod(node: NodeID(3), from: 10_000_000_000, until: 20_000_000_000)
-    let report = run(seconds: 70, with: .noConfirms).check(alarms: [alarm])
+    let report = run(seconds: 70, with: .noConfirms).check(alarms: AlarmLog([alarm]))
     let finding = try #require(report.finding(.progress, of: QueueID(0)))
     #expect(finding.judgement == .violated)
     #expect(finding.witnesses.first?.from == .zero + .seconds(25))
+  }
+
+  @Test(arguments: [(false, "unknown"), (true, "violated")])
+  func completeLogsRuleAnAlarmOut(isComplete: Bool, expected: String) {
+    var run = run(after: [], seconds: 5, with: nil)
+    for _ in 0..<45 {
+      run.story.publish(1, .info(.timeout))
+      run.story.wait(.seconds(1))
+    }
+    let report = run.check(alarms: AlarmLog(isComplete: isComplete))
+    #expect(report.judgement(.progress)?.name == expected)
   }
 
   @Test func aQueueWhoseLeaderIsDownPromisesNothing() {

@@ -236,7 +236,7 @@ package struct HistoryJudge: Sendable {
     var plan = plan
     plan.criteria.traces = nil
     plan.criteria.storage = nil
-    plan.criteria.alarms = []
+    plan.criteria.alarms = AlarmLog()
     guard timeline.faults.isEmpty else { return plan }
     if let requirementsIfCalm {
       for place in plan.queues.indices {

@@ -5,6 +5,8 @@ package import Operations
 package import SystemControl
 
 extension RabbitMQSystem: LogFiles {
+  private static let maxAlarmLines = 10_000
+
   /// What the node has logged about trouble since the queues were prepared last, without
   /// the reports of the processes that a fault has killed.
   package func logLines(of node: NodeID, limit: Int) async -> LogReading? {
@@ -19,14 +21,15 @@ extension RabbitMQSystem: LogFiles {
   }
 
   /// A boot ends the alarms of a node that was killed.
-  package func alarmPeriods(of node: NodeID) async -> [AlarmPeriod] {
+  package func loggedAlarms(of node: NodeID) async -> AlarmLog {
     let name = layout.erlangName(of: node)
     let patterns = [
       LogPattern("set", "limit alarm set on node"), LogPattern("boot", "Starting RabbitMQ"),
       LogPattern("cleared", "limit alarm cleared on node"),
     ]
     let reading = await processes.logLines(
-      of: node, matching: patterns, limit: 200, time: RabbitMQLogTime.unixNanoseconds(of:))
+      of: node, matching: patterns, limit: Self.maxAlarmLines,
+      time: RabbitMQLogTime.unixNanoseconds(of:))
     var periods: [AlarmPeriod] = []
     var open: [Bool: Int] = [:]
     for line in reading?.lines ?? [] where line.pattern == "boot" || line.line.contains(name) {
@@ -40,7 +43,14 @@ extension RabbitMQSystem: LogFiles {
         periods.append(AlarmPeriod(node: node, from: time))
       }
     }
-    return periods
+    let lines = reading?.lines ?? []
+    let isCut = patterns.contains { pattern in
+      lines.count { $0.pattern == pattern.name } >= Self.maxAlarmLines
+    }
+    // Any later alarm is missing, so none can be ruled out.
+    if isCut, let last = periods.last { periods.append(AlarmPeriod(node: node, from: last.from)) }
+    let isSkewed = clocks.withLock { $0[node]?.wasSkewed == true }
+    return AlarmLog(periods, isComplete: reading?.isWhole == true && !isSkewed)
   }
 }
 

@@ -15,14 +15,28 @@ package struct AlarmPeriod: Hashable, Sendable {
     self.until = until
   }
 
-  package static let fileCodec = JSONCodec<[Self]>.object(StoredFormat("stoat-alarms")) { field in
-    try field("alarms", \.self, .list(codec))
-  }
-
-  private static let codec = JSONCodec<Self>.object { field in
+  fileprivate static let codec = JSONCodec<Self>.object { field in
     let time = JSONCodec<Int64>.integer(in: 0...Int64.max)
     return try AlarmPeriod(
       node: NodeID(field("node", \.node.rawValue, .integer(in: 1...UInt32.max))),
       from: field("from_unix_ns", \.from, time), until: field("until_unix_ns", \.until, time))
+  }
+}
+
+/// What the logs of a run's nodes say about alarms: alarms.json.
+package struct AlarmLog: Hashable, Sendable {
+  package var periods: [AlarmPeriod]
+  /// Whether the whole log of every node was read, so that there was no other alarm.
+  package var isComplete: Bool
+
+  package init(_ periods: [AlarmPeriod] = [], isComplete: Bool = false) {
+    self.periods = periods
+    self.isComplete = isComplete
+  }
+
+  package static let codec = JSONCodec<Self>.object(StoredFormat("stoat-alarms")) { field in
+    try AlarmLog(
+      field("alarms", \.periods, .list(AlarmPeriod.codec)),
+      isComplete: field("complete", \.isComplete, .bool, ifMissing: false))
   }
 }

@@ -73,7 +73,7 @@ public struct Criteria: Hashable, Sendable {
   /// Nil unless the run measured the files of its quorum queues.
   package var storage: [ReplicaStorage]?
   /// The resource alarms that the nodes logged.
-  package var alarms: [AlarmPeriod] = []
+  package var alarms = AlarmLog()
   package var rules = RulesVersion.current
 
   /// Criteria.
