@@ -10,6 +10,7 @@ import Testing
     arguments: [
       ([], [true, true]), ([FaultFigure(.queues, 1)], [false, true]),
       ([FaultFigure(.connections, 1)], [false, false]),
+      ([FaultFigure(.affected, 0)], Story.header.queues.prefix(2).map(\.kind.usesMajority)),
     ] as [([FaultFigure], [Bool])])
   func itsEvidenceNarrowsItsEffects(figures: [FaultFigure], failed: [Bool]) {
     var story = Story()

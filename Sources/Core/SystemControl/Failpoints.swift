@@ -34,6 +34,13 @@ package struct CallTrap: Hashable, Sendable {
   }
 }
 
+/// What followed when a failpoint killed its caller.
+package enum CallerCrash: Sendable {
+  /// Every classic and mirrored queue of the node kept answering.
+  case sparedClassicQueues
+  case hitClassicQueues
+}
+
 /// A system whose nodes can suspend a process at a function call. Each node releases its processes
 /// by itself when their time is over.
 package protocol Failpoints: System {
@@ -46,8 +53,8 @@ package protocol Failpoints: System {
     async throws(SystemFailure) -> InnerProcess
   /// Waits for the last hold to end, and returns their number; nil if a process was not released.
   func finish(_ trap: CallTrap, on node: NodeID) async throws(SystemFailure) -> Int?
-  /// Kills the first caller, and returns whether it exited as killed.
-  func crashCaller(of trap: CallTrap, on node: NodeID) async throws(SystemFailure) -> Bool
+  /// Kills the first caller; nil if it had exited by itself.
+  func crashCaller(of trap: CallTrap, on node: NodeID) async throws(SystemFailure) -> CallerCrash?
   /// Releases all callers now.
   func release(_ trap: CallTrap, on node: NodeID) async
 }

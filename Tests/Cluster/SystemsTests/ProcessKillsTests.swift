@@ -9,6 +9,8 @@ import Testing
     ("10.5", 1, "exit: killed", true), ("09.9", 1, "exit: killed", false),
     ("11.1", 1, "exit: killed", false), ("10.5", 2, "exit: killed", false),
     ("10.5", 1, "error: bad key: killed", false),
+    ("10.5", 1, "exit: {killed,{gen_server,call,[a]}}", true),
+    ("11.1", 1, "exit: {killed,{gen_server,call,[a]}}", false),
   ])
   func entry(second: String, node: UInt32, reason: String, isExplained: Bool) {
     var kills = ProcessKills()

@@ -89,10 +89,10 @@ struct ProcessKills {
     periods[node, default: []].append(time...time + aftermath.nanoseconds)
   }
 
-  /// Whether a log entry reports a process that was linked to a killed one: it exited as `killed`,
-  /// on the same node and in the aftermath.
+  /// Whether a log entry reports a process that was linked to a killed one or was calling it:
+  /// it exited as `killed`, on the same node and in the aftermath.
   func explain(_ entry: String, of node: NodeID) -> Bool {
-    guard entry.contains("exception exit: killed"),
+    guard entry.contains("exception exit: killed") || entry.contains("exception exit: {killed,"),
       let written = RabbitMQLogTime.unixNanoseconds(of: entry[...])
     else { return false }
     return periods[node]?.contains { $0.contains(written) } == true

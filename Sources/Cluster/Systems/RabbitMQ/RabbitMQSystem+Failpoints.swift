@@ -9,6 +9,8 @@ extension RabbitMQSystem: Failpoints {
   private static let answerTimeout = Duration.seconds(10)
   private static let clientModules = [
     "rabbit_channel", "rabbit_reader", "rabbit_writer", "rabbit_limiter", "rabbit_heartbeat",
+    "rabbit_queue_collector", "rabbit_channel_sup", "rabbit_channel_sup_sup",
+    "rabbit_connection_sup", "rabbit_connection_helper_sup",
   ]
 
   package func arities(of functions: [ErlangFunction], on node: NodeID)
@@ -33,7 +35,9 @@ extension RabbitMQSystem: Failpoints {
             Places = [Place || {Place, Name} <- lists:zip(lists:seq(0, length(Names) - 1), Names),
               {ok, Q} <- [catch rabbit_amqqueue:lookup(\(QualifiedName.resource("Name")))],
               case amqqueue:get_pid(Q) of {Replica, _} -> Replica =:= Server; P -> P =:= Pid end],
-            {Module, _, _} = proc_lib:translate_initial_call(Pid),
+            Module = case proc_lib:translate_initial_call(Pid) of
+              {Kind, Own, _} when Kind =:= supervisor; Kind =:= supervisor2 -> Own;
+              {Own, _, _} -> Own end,
             io_lib:format("~w ~w ~w", [Pid, hd(Places ++ [none]), Module]) end;
         Other -> io_lib:format("~w", [Other]) end
       """
@@ -63,17 +67,25 @@ extension RabbitMQSystem: Failpoints {
       .flatMap { Int($0) }
   }
 
-  package func crashCaller(of trap: CallTrap, on node: NodeID) async throws(SystemFailure) -> Bool {
+  package func crashCaller(of trap: CallTrap, on node: NodeID) async throws(SystemFailure)
+    -> CallerCrash?
+  {
     let expression = """
+      Modules = [rabbit_amqqueue_process, rabbit_prequeue, rabbit_mirror_queue_slave],
+      Classic = [P || P <- processes(),
+        lists:member(element(1, proc_lib:translate_initial_call(P)), Modules)],
+      Answers = fun(P) -> element(1, catch sys:statistics(P, get, 1000)) =:= ok end,
+      AreSpared = fun() -> Classic =:= [] orelse
+        begin timer:sleep(500), lists:all(Answers, Classic) end end,
       Time = os:system_time(nanosecond),
-      [integer_to_list(Time) || stoat_failpoint:crash(\(trap.function.term))]
+      [io_lib:format("~w ~w", [Time, AreSpared()]) || stoat_failpoint:crash(\(trap.function.term))]
       """
-    guard let time = try await ask(expression, on: node).first.flatMap({ Int64($0) }) else {
-      return false
-    }
+    guard let words = try await ask(expression, on: node).first?.fields(separatedBy: " "),
+      words.count == 2, let time = Int64(words[0])
+    else { return nil }
     // A mirrored queue that is linked to the victim first takes leave of its group.
     kills.withLock { $0.add(on: node, at: time, aftermath: .seconds(5)) }
-    return true
+    return words[1] == "true" ? .sparedClassicQueues : .hitClassicQueues
   }
 
   package func release(_ trap: CallTrap, on node: NodeID) async {

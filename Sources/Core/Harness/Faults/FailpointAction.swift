@@ -45,4 +45,8 @@ extension FaultEvidence {
   /// Whether a failpoint's caller was part of a client's connection, which it records as one of
   /// `connections`.
   var isOfClient: Bool { figure(.connections) == 1 }
+
+  /// Whether all classic and mirrored queues outlived a failpoint's caller, so that it records none
+  /// as `affected`.
+  var sparesClassicQueues: Bool { figure(.affected) == 0 }
 }

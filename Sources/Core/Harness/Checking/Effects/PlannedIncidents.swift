@@ -97,6 +97,11 @@ struct PlannedIncidents: Sendable {
       if kind == .crashAtCall, event.evidence?.isOfClient == true {
         incidents[entry.place].effect = .connectionBroken
       }
+      if kind == .crashAtCall, event.evidence?.sparesClassicQueues == true,
+        incidents[entry.place].effect != .connectionBroken
+      {
+        incidents[entry.place].queueTypes = [.quorum, .stream]
+      }
     }
   }
 

@@ -49,9 +49,11 @@ struct ActAtCall: FaultAction {
     switch sprung.trap.action {
     case .hold: return { await verifyHolds(of: sprung) }
     case .crash:
-      let isKilled = try await sprung.broker.crashCaller(of: sprung.trap, on: sprung.node)
+      let crash = try await sprung.broker.crashCaller(of: sprung.trap, on: sprung.node)
+      let isKilled = crash != nil
       var result = sprung.observation
       result.add(isKilled, isKilled ? "it was killed" : "it had exited before it could be killed")
+      if crash == .sparedClassicQueues { result.record([.affected: 0]) }
       return { [result] in result }
     case .kill:
       let verifyDeath = try await Kill(step: step).inject(on: nodes)
