@@ -1,5 +1,5 @@
 # Looks for messages that stay unacked although no consumer holds them, and for any other violation
-# by quorum queues, under minutes of partitions and elections. docs/results.md has the results.
+# by quorum queues, under minutes of partitions and elections.
 #
 #   stoat nightly scripts/matrices/hunt.yaml --store runs/hunt --night hunt
 seeds: 1..50

@@ -11,10 +11,10 @@ import Testing
   @Test(
     arguments: [
       ([" stream-election", ""], true), ([" forgotten-listener", ""], false), (["", ""], false),
-      (["", " incomplete"], true), (["", " unavailable-channel"], false), (["", nil], true),
+      (["", " incomplete"], false), (["", nil], true),
       ([nil, nil], true),
     ] as [([String?], Bool)])
-  func onlyCompleteStatesRuleASignOut(signs: [String?], isAllowed: Bool) {
+  func theStatesOfAllNodesRuleASignOut(signs: [String?], isAllowed: Bool) {
     let files = signs.map { found in
       found.map {
         "% stoat-states 1\n% queue 0: stream-election\n% queue 1:\($0)\n\n"
@@ -63,5 +63,7 @@ import Testing
     #expect(StreamSigns(of: events).confirmedLate == [messages[1]])
     events[6].at = .zero + .seconds(2)
     #expect(StreamSigns(of: events).confirmedLate == [messages[1], messages[3]])
+    events[4].event = .completed(OperationID(0), .info(.timeout))
+    #expect(StreamSigns(of: events).confirmedLate.contains(messages[0]))
   }
 }

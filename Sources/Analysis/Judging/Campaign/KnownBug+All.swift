@@ -112,6 +112,13 @@ extension KnownBug {
       cause: "A trace showed the late subscription, which replaces the leader's own worker.",
       symptoms: [.eventualDrain, .progress], conditions: [.requiredState(.remoteDeadLetterWorker)]),
     KnownBug(
+      scenario: "preempted-consumer",
+      title: "A single active consumer that dies while it is preempted is activated again",
+      links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: true,
+      cause: "The return of its last message moves it to the waiting consumers, where it stays.",
+      symptoms: [.noOrphans, .eventualDrain, .progress],
+      conditions: [.singleActiveConsumer, .noCrash, .requiredState(.quiescingConsumer)]),
+    KnownBug(
       scenario: "stream-subscribe-during-retention", queueType: .stream,
       title: "A channel crashes if it subscribes while retention deletes several segments",
       links: [], versions: "seen on 4.3.6", since: [4], isCauseConfirmed: false,
@@ -279,7 +286,7 @@ extension KnownBug {
       cause:
         "The coordinator forgets the channels of a node that it cannot reach, so it does not "
         + "tell them about later elections.",
-      symptoms: [.eventualDrain, .progress],
+      symptoms: [.eventualDrain, .progress, .confirmProtocol],
       conditions: [
         .nodeFailure, .stall([.noConfirms, .noDeliveries, .starvedConsumer]),
         .state(.forgottenListener),

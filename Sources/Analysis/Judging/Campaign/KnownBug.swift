@@ -42,6 +42,8 @@ package struct KnownBug: Hashable, Sendable {
     case remoteDeadLetterWorker = "remote-dead-letter-worker"
     /// A consumer has the plain status `suspected_down`.
     case suspectedConsumer = "suspected-consumer"
+    /// A single active consumer is still being preempted.
+    case quiescingConsumer = "quiescing-consumer"
     /// The stream has had another writer.
     case streamElection = "stream-election"
     /// A channel uses the stream, but is no listener of its coordinator.

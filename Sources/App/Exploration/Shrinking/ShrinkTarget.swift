@@ -14,6 +14,8 @@ package struct ShrinkTarget: Sendable {
   let isDocumented: Bool
   /// Set if the failure is only a crash. Its site may be a library function that many bugs share.
   let crash: CrashReport?
+  /// Whether it matches no known bug, so that a trial which does shows another failure.
+  private let isNew: Bool
 
   /// The finding of `run` that `choice` names, by its signature or an unambiguous part of it; the
   /// first one if `choice` is nil.
@@ -32,6 +34,7 @@ package struct ShrinkTarget: Sendable {
     signature = chosen.isLoss ? chosen.withoutCrashSite : chosen
     isDocumented = !run.findings.contains { $0.shows(chosen) }
     crash = (selected ?? run.findings.first { $0.isOnlyCrash && $0.signature == chosen })?.crash
+    isNew = (selected ?? run.findings.first { $0.shows(chosen) })?.known?.bugs.isEmpty == true
   }
 
   /// One signature per finding, and then the documented losses.
@@ -68,6 +71,7 @@ package struct ShrinkTarget: Sendable {
   /// The finding that is this failure, if any.
   func finding(among findings: [TrialFinding]) -> TrialFinding? {
     findings.first { found in
+      if isNew, found.known?.isComplete == true { return false }
       if let crash { return found.crashIdentities.contains(crash.identity) }
       return found.shows(signature) || found.signatures.contains(where: matches)
     }

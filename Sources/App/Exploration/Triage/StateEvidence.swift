@@ -32,12 +32,9 @@ struct StateEvidence {
     signs[queue]?.joined().contains(sign.rawValue[...]) == true
   }
 
-  /// False only if all nodes have shown the processes that could have it, and none has the sign.
+  /// A node without states may have the sign. A stuck process does not count for it, because that
+  /// may be another bug.
   func allows(_ sign: KnownBug.StateSign, in queue: QueueID) -> Bool {
-    let reports = signs[queue] ?? []
-    let doubts =
-      sign == .forgottenListener ? ["incomplete", "unavailable-channel"] : ["incomplete"]
-    return reports.count < nodeCount
-      || reports.joined().contains { $0 == sign.rawValue || doubts.contains(String($0)) }
+    signs[queue, default: []].count < nodeCount || has(sign, in: queue)
   }
 }

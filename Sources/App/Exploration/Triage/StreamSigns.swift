@@ -35,6 +35,11 @@ struct StreamSigns {
         confirmedLate.insert(message)
       }
       highest[message.client] = max(before, message.sequence)
+    case .completed(let operation, .info):
+      // The publish has timed out, so any confirm is late.
+      if let message = pending.removeValue(forKey: operation)?.message {
+        confirmedLate.insert(message)
+      }
     case .sessionOpened(let opening): clients[opening.session] = opening.client
     case .delivered(let delivery):
       if let client = clients[delivery.receipt.session], subscribing.remove(client) != nil {

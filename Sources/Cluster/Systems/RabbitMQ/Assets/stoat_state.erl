@@ -131,11 +131,11 @@ signs(Q, Parts) ->
     Channels = [Pid || {channel, Pid, State} <- Parts, records(stream_client, State) =/= []],
     IsListening = fun(Pid) -> entries({Pid, leader}, Streams) ++ entries(Pid, Streams) =/= [] end,
     Signs = [
-        {"incomplete", [Role || {Role, _, unavailable} <- Parts, Role =/= channel] =/= []},
-        {"unavailable-channel", [Pid || {channel, Pid, unavailable} <- Parts] =/= []},
+        {"incomplete", lists:keymember(unavailable, 3, Parts)},
         {"missing-replica", IsMember andalso not lists:keymember(replica, 1, Parts)},
         {"remote-dead-letter-worker", [W || W <- Workers, node(W) =/= node()] =/= []},
         {"suspected-consumer", [C || C <- Consumers, element(3, C) =:= suspected_down] =/= []},
+        {"quiescing-consumer", [C || C <- Consumers, element(3, C) =:= quiescing] =/= []},
         {"stream-election", [S || S <- Streams, element(3, S) > 1] =/= []},
         {"forgotten-listener", Streams =/= [] andalso not lists:all(IsListening, Channels)}],
     [Sign || {Sign, true} <- Signs].
