@@ -140,7 +140,7 @@ extension QueueResult {
   static let noClaim = "no claim"
 
   /// The verdict of a queue with claims, none of which is required or violated.
-  static let noViolation = "no claim violated"
+  static let noViolation = "no violation"
 
   /// Whether there is anything to be valid or not.
   var hasVerdict: Bool { !required.isEmpty || verdict == .invalid }

@@ -46,3 +46,10 @@ extension QueueTypeResult {
     return counts.isEmpty ? nil : counts.map(\.text).joined(separator: ", ")
   }
 }
+
+extension Block {
+  /// The warning that stands beside the times of these runs; empty if none was overloaded.
+  static func overload(of runs: [RunResult]) -> Block {
+    .paragraph(.text(MachineOverload.warning(about: runs) ?? "").toned(.doubtful))
+  }
+}

@@ -85,6 +85,10 @@ struct SelfWatch: Sendable {
   var stolenPerMille: UInt64?
   /// The load average at the end, in hundredths; nil if unknown.
   var loadHundredths: UInt64?
+  /// The highest load average during the run, in hundredths; nil if unknown.
+  var worstLoadHundredths: UInt64?
+  /// How much of the machine's time was not idle, in thousandths; nil if unknown.
+  var usedPerMille: UInt64?
 
   /// The figures of a run that has just ended.
   init(
@@ -96,6 +100,7 @@ struct SelfWatch: Sendable {
     linkSpread = links?.widestLinkSpread
     if let before, let after {
       stolenPerMille = after.stolenPerMille(since: before)
+      usedPerMille = after.usedPerMille(since: before)
       loadHundredths = after.loadHundredths
     }
   }
@@ -115,12 +120,15 @@ struct SelfWatch: Sendable {
     if let linkSpread {
       settings.append(Setting("relays apart in a fault, worst", milliseconds(linkSpread)))
     }
-    if let stolenPerMille {
-      settings.append(Setting("processor time stolen", "\(stolenPerMille) ‰"))
+    for case (let name, let share?) in [
+      (MachineOverload.stolenTime, stolenPerMille), (MachineOverload.usedTime, usedPerMille),
+    ] {
+      settings.append(Setting(name, "\(share) ‰"))
     }
-    if let loadHundredths {
-      settings.append(
-        Setting("load average at the end", "\(loadHundredths / 100).\(loadHundredths % 100 / 10)"))
+    for case (let name, let load?) in [
+      (MachineOverload.finalLoad, loadHundredths), (MachineOverload.worstLoad, worstLoadHundredths),
+    ] {
+      settings.append(Setting(name, "\(load / 100).\(load % 100 / 10)"))
     }
     return settings
   }

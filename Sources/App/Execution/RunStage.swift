@@ -5,6 +5,7 @@ import Features
 import Harness
 import Hosts
 import Judging
+import Locks
 import NIOCore
 import Operations
 import Program
@@ -48,8 +49,11 @@ struct RunStage: Sendable {
     }
     let machine = machine
     let figures = machine.figures()
+    let worstLoad = Lock<UInt64?>(nil)
     let load: RunExecutor.MachineWatch = {
-      SelfWatch.machine(since: figures, now: machine.figures())
+      let now = machine.figures()
+      if let now { worstLoad.withLock { $0 = max($0 ?? 0, now.loadHundredths) } }
+      return SelfWatch.machine(since: figures, now: now)
     }
     let tracing = (system as? any ReplicaTracing).flatMap { $0.tracesReplicas ? $0 : nil }
     try await tracing?.restartTraces()
@@ -69,8 +73,9 @@ struct RunStage: Sendable {
     }
     description.settings += outcome.effectiveSettings
     description.changes += outcome.changes
-    let watch = await SelfWatch(
+    var watch = await SelfWatch(
       loopLag: outcome.largestLag, system: system, before: figures, after: machine.figures())
+    watch.worstLoadHundredths = worstLoad.withLock { $0 }
     var warnings = outcome.warnings.map { RunWarning(.other, $0) }
     if description.isAttached, description.name != "rabbitmq" {
       let text =

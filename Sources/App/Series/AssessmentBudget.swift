@@ -9,6 +9,7 @@ package struct AssessmentBudget: Sendable {
   package static let standard = Duration.seconds(45 * 60)
 
   private static let mostRounds = 100
+  private static let maxTeardownTime = Duration.seconds(20)
   /// What a last step, such as a boot, and the elections after it usually take.
   private static let settlingTime = Duration.seconds(10)
 
@@ -20,7 +21,7 @@ package struct AssessmentBudget: Sendable {
   private var overheads: [Duration] = []
 
   package init(_ budget: Duration, on system: SystemSpec) {
-    deadline = budget - min(.seconds(20), budget / 10)
+    deadline = budget - min(Self.maxTeardownTime, budget / 10)
     defaultOverhead = system.traits.bootTime + system.traits.runOverhead
   }
 
@@ -53,6 +54,13 @@ package struct AssessmentBudget: Sendable {
     let left = max(Duration.zero, deadline - elapsed)
     if needed <= left { return nil }
     return "it needs about \(Self.words(needed)), and \(Self.words(left)) of the budget remained"
+  }
+
+  /// A budget in whole minutes, with a quarter to spare, in which these runs fit after `elapsed`.
+  func budget(for runs: [(plan: TestPlan, isBug: Bool)], after elapsed: Duration) -> Duration {
+    let needed = runs.reduce(Duration.zero) { $0 + estimate($1.plan, isBug: $1.isBug) }
+    let total = elapsed + needed * 5 / 4 + Self.maxTeardownTime
+    return .seconds((total.components.seconds / 60 + 1) * 60)
   }
 
   /// How many seeds fit for every scenario; at least one.

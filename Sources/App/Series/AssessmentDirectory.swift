@@ -12,7 +12,8 @@ import Judging
 import Store
 
 /// The directory of an assessment, locked while this value lives. Until the assessment has ended,
-/// its file `.progress.json` lets another process resume it.
+/// its file `.progress.json` lets another process resume it. One that ends for lack of budget keeps
+/// that file as `.continue.json`.
 struct AssessmentDirectory: Sendable {
   struct Progress: Hashable, Sendable, JSONRecord {
     /// Covers the program, the broker's version, the specs and the expectations.
@@ -28,6 +29,8 @@ struct AssessmentDirectory: Sendable {
   }
 
   private static let (progressName, lockName) = ("/" + AssessmentFiles.progressName, "/.lock")
+
+  private static let continuationName = "/.continue.json"
 
   let path: String
   /// As this process found it.
@@ -48,11 +51,16 @@ struct AssessmentDirectory: Sendable {
   init?(resuming digest: String, under base: String) throws {
     for name in (Paths.readableEntries(of: base) ?? []).sorted(by: >) {
       let path = "\(base)/\(name)"
-      guard let stored = try? JSONValue(parsing: SmallFile.read(path + Self.progressName)),
+      let file = Paths.isFile(path + Self.progressName) ? Self.progressName : Self.continuationName
+      guard let stored = try? JSONValue(parsing: SmallFile.read(path + file)),
         let progress = try? Progress(JSONReader(stored, path: "$")), progress.digest == digest,
         let lock = try FileLock.acquire(path + Self.lockName)
       else { continue }
       (self.path, self.progress, self.lock) = (path, progress, lock)
+      try save(elapsed: progress.elapsed)
+      // The manifest lists files that are about to change.
+      for name in [RunManifest.name, RunManifest.signatureName] { unlink("\(path)/\(name)") }
+      unlink(path + Self.continuationName)
       return
     }
     return nil
@@ -69,7 +77,8 @@ struct AssessmentDirectory: Sendable {
     return ProposalTrial(proposal)
   }
 
-  func markEnded() {
+  func markEnded(canContinue: Bool) {
+    if canContinue { rename(path + Self.progressName, path + Self.continuationName) }
     for name in [Self.progressName, Self.lockName] { unlink(path + name) }
   }
 

@@ -35,6 +35,10 @@ package final class AssessmentSeries: Sendable {
   private let owed = Lock<Set<Int>>([])
   private let series: SeriesRunner
   private let budget: Lock<AssessmentBudget>
+  /// Whether a run was skipped or stopped for lack of time.
+  private let hasRunOut = Lock(false)
+  /// The command without `--budget` and `--resume`.
+  private let resumeCommand: String
   private let clock = MonotonicClock()
 
   /// Creates the assessment's directory under `runsDirectory` and starts the budget. With
@@ -43,7 +47,8 @@ package final class AssessmentSeries: Sendable {
   /// workers run the two versions at the same time.
   package init(
     _ plan: AssessmentPlan, budget total: Duration, addsSeeds: Bool, workers: Int = 1,
-    isPaired: Bool = false, resumes: Bool = false, command: String, runsDirectory: String,
+    isPaired: Bool = false, resumes: Bool = false, command: String, resumeCommand: String,
+    runsDirectory: String,
     makeRequest: (RunSpec, AssessmentPlan.Entry) throws -> RunRequest
   ) async throws {
     let budget = AssessmentBudget(total, on: plan.system)
@@ -64,6 +69,7 @@ package final class AssessmentSeries: Sendable {
     }
     hasTarget = plan.target != nil
     self.workers = workers
+    self.resumeCommand = resumeCommand
     var planned = plan.assessment(budget: total)
     (planned.command, planned.isPaired) = (command, isPaired)
     // Only the first round counts, so that the budget and the number of workers may change.
@@ -159,8 +165,31 @@ package final class AssessmentSeries: Sendable {
     return isRefused ? outcome.exitCode : nil
   }
 
-  /// After this it cannot be resumed.
-  package func markEnded() { folder.markEnded() }
+  /// After this it can be resumed only if the budget has left a scenario out.
+  package func markEnded() {
+    if remaining <= .zero { hasRunOut.withLock { $0 = true } }
+    folder.markEnded(canContinue: assessment(endedBecause: "").continuation != nil)
+  }
+
+  /// Its budget covers the unfinished runs up to the first of each missing scenario, because the
+  /// runs keep their order.
+  private func continuation(of found: Assessment, _ progress: [SeriesRunner.Progress]) -> String? {
+    let missing = Set(found.missing.map(\.name))
+    let firstRuns = planned.scenarios.indices.filter {
+      missing.contains(planned.scenarios[$0].name)
+    }
+    .compactMap { owners.firstIndex(of: $0) }
+    guard hasRunOut.withLock({ $0 }), let last = firstRuns.map({ partners[$0] ?? $0 }).max() else {
+      return nil
+    }
+    let runs = (0...last).compactMap { index -> (plan: TestPlan, isBug: Bool)? in
+      guard case .unfinished = progress[index] else { return nil }
+      return (requests[index].spec.plan, planned.scenarios[owners[index]].bug != nil)
+    }
+    let needed = budget.withLock { $0 }.budget(for: runs, after: elapsed)
+    let total = max(needed, planned.budget + .seconds(60))
+    return "\(resumeCommand) --budget \(total.components.seconds / 60)m --resume"
+  }
 
   /// Only a run tells whether a remote or attached cluster was upgraded before the resumption.
   private var hasMixedVersions: Bool {
@@ -190,7 +219,7 @@ package final class AssessmentSeries: Sendable {
     let reason = current.refusal(
       of: requests[index].spec.plan, isBug: bug != nil,
       elapsed: elapsed + (isOwed ? .zero : reserved / workers))
-    if reason == nil { owed.withLock { $0 = later } }
+    if reason == nil { owed.withLock { $0 = later } } else { hasRunOut.withLock { $0 = true } }
     return reason
   }
 
@@ -199,7 +228,8 @@ package final class AssessmentSeries: Sendable {
     var found = planned
     found.elapsed = elapsed
     found.migration.trial = trial.withLock { $0 }
-    for (owner, progress) in zip(owners, series.progress(endedBecause: reason)) {
+    let runs = series.progress(endedBecause: reason)
+    for (owner, progress) in zip(owners, runs) {
       switch progress {
       case .finished(let result): found.scenarios[owner].results.append(result)
       case .unfinished(let run): found.scenarios[owner].unfinished.append(run)
@@ -214,6 +244,7 @@ package final class AssessmentSeries: Sendable {
         return !isRabbitMQ || !bug.affects(identity.systemVersion)
       }
     }
+    found.continuation = continuation(of: found, runs)
     found.migration.rehearsal = planned.migration.rehearsal.map {
       ([$0] + found.rehearsalSelection.map(ShellWord.quoted)).joined(separator: " ")
     }

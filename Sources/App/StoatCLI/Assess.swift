@@ -58,7 +58,11 @@ struct Assess: AsyncParsableCommand {
       """)
   var jobs = JobCount()
 
-  @Flag(help: "Continue the last interrupted assessment with these options, if there is one.")
+  @Flag(
+    help: """
+      Continue the last assessment with these options that was interrupted or ran out of budget, \
+      if there is one. Its finished runs count against --budget.
+      """)
   var resume = false
 
   @Option(
@@ -128,16 +132,30 @@ struct Assess: AsyncParsableCommand {
       assessment, budget: budget?.duration ?? AssessmentBudget.standard, addsSeeds: budget != nil,
       workers: jobs, isPaired: isPaired, resumes: resume,
       command: "\(prefix)\(ProgramName.quoted) assess \(words)",
+      resumeCommand: "\(prefix)\(ProgramName.quoted) assess \(resumeOptions(in: arguments))",
       runsDirectory: output.runsDirectory,
       makeRequest: {
         try planner.request(
           $0, for: $1, prefix: prefix, hasTarget: assessment.entries.contains(where: \.isOnTarget))
       })
+    if resume, !series.isResumed {
+      Terminal.complain(
+        "\(output.runsDirectory) has no unfinished assessment with these options and versions; "
+          + "starting a new one")
+    }
     let plans = series.requests.map(\.spec.plan)
     // A run that cannot have its own files reports that.
     try? RunPool.ensureDescriptors(for: plans, concurrentRuns: jobs)
     let reuse: ClusterReuse = spec.isLocalRabbitMQ ? try .series(plans) : .never
     Glibc.exit(try await AssessmentConsole(series, output: output).run(workers: jobs, reuse: reuse))
+  }
+
+  /// The options by which `--resume` finds this assessment.
+  private func resumeOptions(in arguments: [String]) -> String {
+    var options = Reproduction(arguments: arguments, isPlan: true, without: ["--budget"])
+    if let expectation = output.expect { options.add("--expect", expectation) }
+    if output.runsDirectory != "runs" { options.add("--runs-directory", output.runsDirectory) }
+    return options.text
   }
 
   /// Whether the current and the target version run at the same time.

@@ -73,7 +73,8 @@ extension RehearsalResult {
     let details = runs.filter { $0.trouble != nil || $0.account.hasCaveats }.map {
       Block.section("Run with \($0.title)", $0.findings)
     }
-    let blocks: [Block] = [.text(headline), .text(pauses), .table(overview)] + details + ending
+    let blocks: [Block] =
+      [.text(headline), .text(pauses), .table(overview), .text(overloadWarning)] + details + ending
     return Document("Rehearsal: " + subject, opening: blocks).text(Terminal.style)
   }
 }

@@ -30,7 +30,7 @@ struct Stoat: AsyncParsableCommand {
     abstract: "Test RabbitMQ queues for message loss, duplicates and ordering under faults.",
     discussion: """
       Example:
-        stoat run --system embedded --scenario split-brain    # needs no RabbitMQ
+        stoat compare --system embedded --scenario split-brain    # needs no RabbitMQ
         stoat assess --rabbitmq 3.13.7 --rabbitmq-conf rabbitmq.conf
         stoat explore --rabbitmq 4.2.5 --queue-types quorum --budget 1h
       """,

@@ -25,6 +25,13 @@ package struct MachineFigures: Hashable, Sendable {
     loadHundredths = whole * 100 + hundredths
   }
 
+  /// Ticks with work per thousand ticks since `earlier`; 0 if no time has passed.
+  package func usedPerMille(since earlier: MachineFigures) -> UInt64 {
+    let total = totalTicks &- earlier.totalTicks
+    let idle = idleTicks > earlier.idleTicks ? idleTicks - earlier.idleTicks : 0
+    return total == 0 ? 0 : (total - min(idle, total)) * 1000 / total
+  }
+
   /// Stolen ticks per thousand ticks since `earlier`; 0 if no time has passed.
   package func stolenPerMille(since earlier: MachineFigures) -> UInt64 {
     let total = totalTicks &- earlier.totalTicks

@@ -89,7 +89,7 @@ extension ApplicationFinding.Kind {
     case .unknownRecovery:
       "Keep it busy until the end or let it exit, and use a longer --load, or none."
     case .unknownHandling: "Ack manually, after processing."
-    case .deliveredTwice: "Make the consumer idempotent."
+    case .deliveredTwice: "The consumer must be idempotent; a --check can test that."
     case .staysClassic: "Declare it durable."
     case .refused, .checkFailed, .checkInconclusive, .unknownOutcome, .returned, .closed,
       .notFollowed, .finished, .ignoredSIGTERM, .untested, .stepFailed, .repliesLost, .wrongQueue,

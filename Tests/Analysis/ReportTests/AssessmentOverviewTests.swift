@@ -122,6 +122,11 @@ import Testing
     let cost = try #require(LatencyCost(assessment))
     #expect(cost.median == .init(before: .milliseconds(2), after: .milliseconds(5)))
     #expect(cost.worst?.fault == .partition && cost.worst?.p99.after == .seconds(8))
+    let overload = EnvironmentSetting("processor time used", "990 ‰")
+    assessment.scenarios[2].results[0].run.environment.append(overload)
+    #expect(LatencyCost(assessment)?.worst?.fault == .restart)
+    assessment.scenarios[0].results[0].run.environment.append(overload)
+    #expect(LatencyCost(assessment) == nil)
   }
 
   @Test func aRunCallsItsQueuesByTheNamesOfTheUser() throws {

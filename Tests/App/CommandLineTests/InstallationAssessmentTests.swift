@@ -90,7 +90,7 @@ import Testing
     )
   }
 
-  @Test(arguments: [1, 2, 3])
+  @Test(arguments: [1, 2, 3, 4])
   func eachVersionOfTheRecordVerifies(version: Int) async throws {
     let result = try await StoatProgram.run([
       "verify", ProjectFiles.root + "/Tests/Fixtures/assessment-\(version).tar.gz",

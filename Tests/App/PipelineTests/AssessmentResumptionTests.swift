@@ -19,7 +19,9 @@ import Testing
   init() throws { scratch = try ScratchDirectory() }
 
   /// A baseline and two scenarios in the simulator.
-  private func series(resumes: Bool, seed: UInt64 = 1) async throws -> AssessmentSeries {
+  private func series(resumes: Bool, seed: UInt64 = 1, budget: Int = 3_600) async throws
+    -> AssessmentSeries
+  {
     let plan = try await AssessmentPlan(
       system: SystemSpec(.simulated).resolved(), version: nil,
       chosen: ["kill-leader", "reset-clients"]
@@ -29,7 +31,8 @@ import Testing
       return options
     }
     return try await AssessmentSeries(
-      plan, budget: .seconds(3_600), addsSeeds: false, resumes: resumes, command: "",
+      plan, budget: .seconds(budget), addsSeeds: false, resumes: resumes, command: "",
+      resumeCommand: "stoat assess",
       runsDirectory: scratch.path, makeRequest: { spec, _ in RunRequest(spec, reproduce: "") })
   }
 
@@ -62,6 +65,35 @@ import Testing
     let scenarios = resumed.assessment(endedBecause: "").scenarios
     #expect(scenarios.map { $0.results.map(\.run.schedule.name) } == scenarios.map { [$0.name] })
     #expect(!Paths.isFile(directory + "/.progress.json"))
+  }
+
+  @Test func anAssessmentThatRanOutOfBudgetIsSealedAndContinues() async throws {
+    func run(_ series: AssessmentSeries) async throws -> (made: [Int], found: Assessment) {
+      var made: [Int] = []
+      _ = try await series.recover()
+      _ = try await series.run(
+        on: RunPool(runsDirectory: series.directory),
+        observe: { if case .finished(let index, _) = $0 { made.append(index) } }, skipped: { _ in })
+      let found = series.assessment(endedBecause: "")
+      try series.write(found)
+      let files = AssessmentFiles(RunDirectory(existing: series.directory))
+      #expect(
+        AssessmentVerification(of: files, isBundle: false).points.allSatisfy {
+          $0.status != .failed
+        })
+      #expect(Paths.isFile(series.directory + "/manifest.json"))
+      return (made, found)
+    }
+    // The baseline is estimated at about 20 s, and each scenario at about a minute.
+    let first = try await run(series(resumes: false, budget: 50))
+    #expect(
+      first.made == [0] && first.found.missing.map(\.name) == ["kill-leader", "reset-clients"])
+    let minutes = try #require(
+      first.found.continuation?.wholeMatch(of: #/stoat assess --budget (\d+)m --resume/#)?.1)
+    let second = try await run(series(resumes: true, budget: 60 * #require(Int(minutes))))
+    #expect(second.made == [1, 2] && second.found.results.count == 3)
+    #expect(second.found.continuation == nil)
+    #expect(try await !series(resumes: true).isResumed)
   }
 
   @Test func theFirstVersionOfTheProgressFileOpens() throws {

@@ -15,7 +15,7 @@ extension Assessment {
     return .object { field in
       let name = "stoat-assessment"
       _ = try field("format", { _ in name }, .string.requiring("\"\(name)\"") { $0 == name })
-      let version = try field("version", \.formatVersion, .integer(in: 1...3))
+      let version = try field("version", \.formatVersion, .integer(in: 1...4))
       try field.derived("verdict", \.verdict.rawValue, .string, from: "the runs")
       let migration = try field("migration", \.migration, .record)
       var assessment = try Assessment(
@@ -25,6 +25,8 @@ extension Assessment {
       (assessment.formatVersion, assessment.migration) = (version, migration)
       assessment.elapsed = try field("elapsed_ns", \.elapsed, .duration)
       assessment.command = try field("command", \.command, .string)
+      assessment.continuation = try field(
+        "continue_with", \.continuation, .optional(.string), omitting: nil)
       assessment.isRabbitMQ = try field("is_rabbitmq", \.isRabbitMQ, .bool)
       assessment.systemName = try field("system", \.systemName, .optional(.string))
       assessment.isPaired = try field("paired", \.isPaired, .bool, ifMissing: false)

@@ -10,6 +10,10 @@ package struct Assessment: Sendable {
   package var elapsed = Duration.zero
   /// The command that repeats the assessment.
   package var command = ""
+  /// The command that makes the runs for which the budget was too small; nil if there are none.
+  package var continuation: String? {
+    didSet { if continuation != nil { formatVersion = 4 } }
+  }
   /// False for the embedded broker, whose results say nothing about RabbitMQ.
   package var isRabbitMQ = true
   /// Such as `the simulator`; nil if only a run can name the system.

@@ -49,6 +49,13 @@ package struct DistinctViolation {
     return found.filter(\.isRequired) + found.filter { !$0.isRequired }
   }
 
+  /// One guarantee's violation by itself; nil if the queues have none.
+  package static func of(_ guarantee: Guarantee, in type: QueueTypeResult) -> DistinctViolation? {
+    guard let finding = type.finding(guarantee), finding.judgement == .violated else { return nil }
+    return DistinctViolation(
+      kind: type.kind, finding: finding, guarantees: [guarantee], isRequired: true)
+  }
+
   /// Whether a violation of `guarantee` only restates this one.
   private func covers(_ guarantee: Guarantee, of type: QueueTypeResult) -> Bool {
     if guarantee == .cleanLogs { return isAboutLogs }

@@ -35,9 +35,9 @@ package struct SignedViolation: Hashable, Sendable {
       let site = perQueue ? crashes?.site(of: subject.queues[0]) : run.crashSite(of: subject.kind)
       for guarantee in guarantees {
         let queues = subject.queues.filter { $0.decides(guarantee) && $0.violates(guarantee) }
-        guard !queues.isEmpty, let finding = subject.finding(guarantee) else { continue }
-        let violation = DistinctViolation(
-          kind: subject.kind, finding: finding, guarantees: [guarantee], isRequired: true)
+        guard !queues.isEmpty, let violation = DistinctViolation.of(guarantee, in: subject)
+        else { continue }
+        let finding = violation.finding
         var detail = violation.clause
         if let timing = violation.timing(among: run.faultSpans) {
           detail += (violation.isLoss ? ", the first published " : " ") + timing

@@ -4,12 +4,16 @@ import Operations
 
 /// The opening sentences of an assessment: what was lost, what else failed, what is open.
 struct AssessmentAnswer {
+  private static let maxMissingNames = 8
 
   let assessment: Assessment
   let links: RunReportLinks
 
   var sentences: [RichText] {
-    if assessment.results.isEmpty { return [.text("No run finished, so nothing is known.")] }
+    if assessment.results.isEmpty {
+      let cause: [RichText] = assessment.continuation == nil ? [] : [gaps]
+      return [.text("No run finished, so nothing is known.")] + cause
+    }
     let answers = ApplicationAnswer.all(in: assessment.applicationResults.map(\.run))
     if !answers.isEmpty, assessment.hasTestedFault {
       let hasOtherRuns =
@@ -96,12 +100,9 @@ struct AssessmentAnswer {
   }
 
   private var gaps: RichText {
-    let (missing, failed) = (assessment.missing.count, assessment.failed.count)
+    let failed = assessment.failed.count
     let open = assessment.scenarios.flatMap(\.inconclusive).count
-    var parts: [String] = []
-    if missing > 0 {
-      parts.append("\(Readable.counted(missing, "scenario")) skipped or not finished")
-    }
+    var parts = [missingScenarios].compactMap(\.self)
     if failed > 0 { parts.append(Readable.counted(failed, "failed run")) }
     if open > 0 { parts.append(Readable.counted(open, "inconclusive run")) }
     if !parts.isEmpty { return .text("The assessment is incomplete: \(Readable.list(parts)).") }
@@ -114,6 +115,21 @@ struct AssessmentAnswer {
     let bugs = Readable.counted(skipped, "known bug was", "known bugs were")
     return .text(
       scope + " ran, with no other violation" + (skipped == 0 ? "." : "; \(bugs) not tested."))
+  }
+
+  private var missingScenarios: String? {
+    let missing = assessment.missing
+    if missing.isEmpty { return nil }
+    var names = missing.prefix(Self.maxMissingNames).map {
+      $0.role == .baseline ? "the baseline" : $0.name
+    }
+    if names.count < missing.count { names.append("\(missing.count - names.count) more") }
+    let cause =
+      assessment.continuation == nil
+      ? "skipped or not finished"
+      : "did not fit the budget of \(Readable.setting(assessment.budget))"
+    return
+      "\(Readable.counted(missing.count, "scenario")) \(cause) (\(names.joined(separator: ", ")))"
   }
 
   /// ` (losing, pause-leader)`, each linked to a run.

@@ -54,12 +54,18 @@ struct AssessmentOverview {
     return lines
   }
 
+  var continuation: [Block] {
+    guard let command = assessment.continuation else { return [] }
+    return [.text("This command continues it, and repeats no finished run:"), .code([command])]
+  }
+
   /// The broker's figures do not show what an application lost.
   var figures: [Block] {
     guard assessment.applicationResults.isEmpty else { return [] }
     let chart = BeforeAfterChart(assessment)
     return [
-      chart.block, .paragraph(LatencyCost(assessment)?.text ?? ""),
+      chart.block, .overload(of: assessment.results.map(\.run)),
+      .paragraph(LatencyCost(assessment)?.text ?? ""),
       .note(.text(chart.rows.isEmpty ? "" : conditions)),
     ]
   }

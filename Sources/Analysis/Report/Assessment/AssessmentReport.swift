@@ -53,7 +53,8 @@ package struct AssessmentReport {
     let overview = AssessmentOverview(assessment: assessment, answer: answer)
     let sections = AssessmentSections(assessment: assessment, links: links)
     return Document(
-      title, scope: scope, opening: [.banner(headline, tone, overview.lead)] + overview.figures,
+      title, scope: scope,
+      opening: [.banner(headline, tone, overview.lead)] + overview.continuation + overview.figures,
       body: [sections.application] + overview.sections,
       details: sections.blocks + [.note(.text(footer) + .code(assessment.command))])
   }
@@ -84,8 +85,14 @@ package struct AssessmentReport {
     {
       lines.append("Counts are sums over the runs of each scenario.")
     }
+    if let warning = MachineOverload.warning(about: assessment.results.map(\.run)) {
+      lines += TextWrapping.lines(warning, width: style.width)
+    }
     if let changes = ChangeList(assessment.results.map(\.run)).sentence {
       lines += TextWrapping.lines(changes, width: style.width)
+    }
+    if let command = assessment.continuation {
+      lines.append("To continue it: \(Readable.printable(command))")
     }
     if let rehearsal = assessment.migration.rehearsal {
       lines.append("To test the move itself: \(Readable.printable(rehearsal))")

@@ -62,13 +62,14 @@ struct AssessmentSections {
   private var results: [Block] {
     if assessment.measured.isEmpty { return [] }
     let runs = assessment.applicationResults.map { (links.span($0), $0.run) }
-    if !runs.isEmpty { return [.table(DataTable(applicationRuns: runs))] }
+    let overload = Block.overload(of: assessment.results.map(\.run))
+    if !runs.isEmpty { return [.table(DataTable(applicationRuns: runs)), overload] }
     let legend =
       "Lost: confirmed messages that disappeared; \"unknown\" if a run could not tell. "
       + "Duplicates: repeated deliveries. Longest outage: the longest time without a confirm on "
       + "any node. p99 confirm: over the whole run, without publishes that got no confirm. Over "
       + "several seeds, counts are added and the worst time is shown."
-    var blocks = [AssessmentTable(assessment, links: links).block, .note(.text(legend))]
+    var blocks = [AssessmentTable(assessment, links: links).block, overload, .note(.text(legend))]
     for alike in assessment.measured.grouped(by: differences) {
       let names = differences(of: alike[0])
       if names.isEmpty { continue }

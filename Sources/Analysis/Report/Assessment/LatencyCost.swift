@@ -18,11 +18,13 @@ struct LatencyCost {
   /// The scenario in which the 99th percentile rises most; nil if it rises in none.
   let worst: (fault: BeforeAfterChart.FaultClass, p99: Change)?
 
-  /// Nil unless the baseline has measured both sides.
+  /// Nil unless the baseline has measured both sides. Overload slows queue types unequally, so a
+  /// scenario with an overloaded run is left out.
   init?(_ assessment: Assessment) {
     let kind: QueueKind = assessment.kinds.contains(.mirrored) ? .mirrored : .plain
     func change(_ percentile: Percentile, in scenario: AssessedScenario) -> Change? {
-      guard let before = scenario.pooled(kind).latency?.confirm, before.resolves(percentile),
+      guard scenario.results.allSatisfy({ $0.run.overload == nil }),
+        let before = scenario.pooled(kind).latency?.confirm, before.resolves(percentile),
         let after = scenario.pooled(.quorum).latency?.confirm, after.resolves(percentile)
       else { return nil }
       return Change(before: before[percentile], after: after[percentile])

@@ -36,7 +36,10 @@ package struct CampaignReport {
         .page([threats]),
       ]
       return Document(
-        summary.title, opening: application + [.text(summary.incompleteness)], body: body)
+        summary.title,
+        opening: application + [
+          .text(summary.incompleteness), .overload(of: summary.results.map(\.run)),
+        ], body: body)
     }
     if !summary.results.isEmpty {
       var tables = summary.sections.map(\.block)

@@ -23,7 +23,9 @@ extension CampaignSummary {
       let own: [String] = present.map { conclusion($0, in: cohort) } + [unasked(in: cohort)]
       sentences += own.filter { !$0.isEmpty }.map { cohort.prefix + $0 }
     }
-    sentences += [verdicts, proofs, repeats]
+    sentences += [
+      verdicts, proofs, repeats, MachineOverload.warning(about: results.map(\.run)) ?? "",
+    ]
     return sentences.filter { !$0.isEmpty }
   }
 

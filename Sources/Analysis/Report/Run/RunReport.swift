@@ -56,7 +56,8 @@ package struct RunReport {
     }
     let opening = Block.text(PlainSummary(result).text)
     return Document(
-      run.titleLine, opening: [opening] + (ApplicationSection(run)?.blocks ?? []),
+      run.titleLine,
+      opening: [opening, .overload(of: [run])] + (ApplicationSection(run)?.blocks ?? []),
       body: results + closing
     ).text(style) + "\n"
   }
@@ -132,7 +133,8 @@ package struct RunReport {
         [.banner("\(verdict.symbol) \(bannerTitle)", verdict.tone, answer)],
         otherwise: [.banner("Verdict: \(verdict.rawValue)", verdict.tone, answer)]),
       .section("The application", ApplicationSection(run)?.blocks ?? []),
-      overview(summary), .note(.text(run.applicationKind == nil ? summary.notTested ?? "" : "")),
+      overview(summary), .overload(of: [run]),
+      .note(.text(run.applicationKind == nil ? summary.notTested ?? "" : "")),
       .page(
         details,
         otherwise: [.list(texts: expectation), .text("Reproduce:"), .code([run.reproduce])]),

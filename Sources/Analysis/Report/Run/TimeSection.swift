@@ -11,7 +11,7 @@ struct TimeSection {
   /// Why there are no traces.
   let gap: String
 
-  var blocks: [Block] { [.page(charts)] + latencies }
+  var blocks: [Block] { [.page([.overload(of: [run])] + charts)] + latencies }
 
   private var charts: [Block] {
     guard let traces else {

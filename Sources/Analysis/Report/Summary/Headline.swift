@@ -50,6 +50,23 @@ struct Headline {
     }
   }
 
+  /// What happened in one finding of the run; nil if it is no violation of the run's own.
+  func clause(about signature: FindingSignature) -> String? {
+    let failing = run.judgement.application?.findings(.invalid) ?? []
+    if let own = failing.first(where: { $0.kind.signature == signature.guarantee }) {
+      return own.clause
+    }
+    let crash = signature.crashSite.map { "the broker logged a crash in " + $0 }
+    if let crash, signature.guarantee == Guarantee.cleanLogs.rawValue { return crash }
+    guard let type = types.first(where: { $0.kind == signature.queueType }),
+      let guarantee = run.guarantees.first(where: { $0.rawValue == signature.guarantee }),
+      let violation = DistinctViolation.of(guarantee, in: type)
+    else { return nil }
+    let isLossy = guarantee == .atLeastOnce && Self.lost(type) > 0
+    let text = isLossy ? losses(of: [type]) : clause(about: violation, isFirst: true)
+    return text + (crash.map { ", and " + $0 } ?? "")
+  }
+
   /// Names the first violation that the simulator reported, which counts against `clean-logs`.
   private var simulatorClause: String? {
     let reported = run.timeline.brokerEvents.compactMap { SimulatorViolation($0.event) }

@@ -23,6 +23,16 @@ package struct RunSummary {
     }
   }
 
+  /// One finding of a run, in the words of the headline.
+  package static func sentence(about finding: RunFinding, in result: CompareResult) -> String {
+    let control = finding.signature.isControl ? result.control : nil
+    let own = Headline(CompareResult(run: control ?? result.run)).clause(about: finding.signature)
+    let isUnmet = finding.signature.guarantee == FindingSignature.expectation
+    let clause = own ?? (isUnmet ? "the run did not meet its expectation: " : "") + finding.detail
+    let text = control == nil ? clause : "in the control run without faults, " + clause
+    return Readable.sentence(Readable.printable(text)) + "."
+  }
+
   /// An empty cell above the labels, then the queue types.
   package var header: [String] { [""] + table.headings }
 

@@ -68,7 +68,22 @@ package struct RehearsalFiles: Sendable {
     guard let (judged, losses) = try check.judgedApplication(), let audit = losses.migration else {
       throw CommandFailure(ExitStatus.corrupt, "\(path(run)): not the run of a rehearsal")
     }
-    return RunAccount(judged, losses, audit)
+    var account = RunAccount(judged, losses, audit)
+    account.overload = overload(of: run)
+    return account
+  }
+
+  /// The runs of a rehearsal have no results.json to repeat their environment.
+  private func overload(of run: String) -> MachineOverload? {
+    let stored = try? JSONValue(parsing: SmallFile.read(collection.run(run).environment))
+    let settings = ["machine", "harness"].flatMap { section -> [EnvironmentSetting] in
+      guard case .object(let members)? = stored?[section] else { return [] }
+      return members.compactMap { member in
+        guard case .string(let value) = member.value else { return nil }
+        return EnvironmentSetting(member.name, value)
+      }
+    }
+    return MachineOverload(settings)
   }
 
   /// Only a rehearsal that has ended gets a manifest.

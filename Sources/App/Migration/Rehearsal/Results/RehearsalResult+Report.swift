@@ -18,6 +18,13 @@ extension RehearsalResult {
       + Readable.list(waits) + "."
   }
 
+  /// Stands beside the pauses; nil if no run was overloaded.
+  package var overloadWarning: String? {
+    let overloads = runs.compactMap(\.account.overload)
+    return overloads.first?.warning(
+      during: runs.count == 1 ? nil : "\(overloads.count) of \(runs.count) runs")
+  }
+
   /// One row per run.
   package var overview: DataTable {
     let rows = runs.map { run in

@@ -3,6 +3,7 @@ package import CanonicalJSON
 import Configurations
 import Environment
 package import Harness
+package import Judging
 
 /// The verdict of one run of a rehearsal, with its figures per step. Times are milliseconds.
 package struct RunAccount: Hashable, Sendable {
@@ -45,6 +46,7 @@ package struct RunAccount: Hashable, Sendable {
   package internal(set) var notes: [String] = []
   package internal(set) var problems: [String] = []
   package internal(set) var doubts: [String] = []
+  package internal(set) var overload: MachineOverload?
   /// Nil in format 1.
   var findings: [ApplicationFinding]?
   /// Whether it shows something that the user has allowed, by `--accept` or by edited files.

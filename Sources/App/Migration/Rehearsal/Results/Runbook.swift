@@ -29,7 +29,7 @@ package struct Runbook {
         "\(procedure.route.rawValue), RabbitMQ \(versions), "
         + Readable.counted(procedure.nodes, "node"),
       opening: [answer, .text(result?.pauses), .text(result.flatMap(plan.expiryWarning))]
-        + (result.map { [.table($0.overview)] } ?? []),
+        + (result.map { [.table($0.overview), .text($0.overloadWarning)] } ?? []),
       body: [
         .section(
           "What may still be lost or change", id: "risks", [.list(texts: procedure.risks + bugs)]),
