@@ -414,8 +414,9 @@ let targets: [Target] = [
     .shell, "Sources/App/Nightly",
     [
       "CScripts", "CSQLite", "Environment", "Locks", "Digests", "CanonicalJSON", "YAMLDocuments",
-      "Operations", "Harness", "SystemControl", "Scenarios", "Applications", "Hosts", "RemoteHosts",
-      "Systems", "Store", "Judging", "Report", "Capabilities", "Program", "Installation",
+      "Operations", "Features", "Harness", "SystemControl", "Scenarios", "Applications", "Hosts",
+      "RemoteHosts", "Systems", "Store", "Judging", "Report", "Capabilities", "Program",
+      "Installation",
       "Planning", "RunFiles", "Healing", "Execution", "Evidence", "Requests", "Series",
       "Exploration", "Rehearsal", nioCore, nioHTTP1, nioPosix,
     ], exclude: ["Assets"], optimized: false),

@@ -1,40 +1,52 @@
 import Judging
 import Report
 
-/// A finding as the index and a night's page show it.
+/// The findings of one cause, as the index and a night's page show them.
 struct FindingCard {
-  let finding: TrackedFinding
+  let group: FindingGroup
 
-  var anchor: String { "finding-" + finding.id }
+  var anchor: String { Self.anchor(of: finding) }
+  private var finding: TrackedFinding { group.first }
 
-  /// The section of these cards.
-  static func section(_ cards: [Markup]) -> Markup {
-    let none = DashboardPage.paragraph("No findings.", style: "faint")
-    return DashboardPage.section("Findings", id: "findings", cards.isEmpty ? [none] : cards)
-  }
+  private static func anchor(of finding: TrackedFinding) -> String { "finding-" + finding.id }
 
-  /// The card, with a title that links to `address`.
+  /// The card, with a sentence that links to `address`.
   func markup(address: String, evidence: [Markup] = []) -> Markup {
-    var heading = DashboardPage.badge(finding.statusText, style: style)
-    if finding.acceptance != nil { heading += DashboardPage.badge("accepted", style: "accepted") }
-    heading += Markup.tag("a", ["href": address], Markup(finding.title))
-    var content = [Markup.tag("h3", [:], heading), DashboardPage.paragraph(finding.detail)]
-    if let reason = finding.acceptance {
-      content.append(DashboardPage.paragraph("Accepted: " + reason))
-    } else if let day = finding.expiredAcceptance {
-      content.append(DashboardPage.paragraph("Its acceptance expired on \(day).", style: "bad"))
+    let advice = FindingAdvice(group)
+    let kind = advice.kind.map { DashboardPage.badge($0, style: style) } ?? Markup()
+    let link = Markup.tag("a", ["href": address], Markup(finding.sentence))
+    var content = [Markup.tag("h3", [:], kind, link)]
+    for other in group.findings.dropFirst() {
+      content.append(.tag("p", ["id": Self.anchor(of: other)], Markup(other.sentence)))
     }
-    let facts: [String] = [
-      finding.cell.label, "first seen in \(finding.firstSeen)", "ID " + finding.id,
-    ]
-    content.append(DashboardPage.paragraph(facts.joined(separator: " · "), style: "note"))
-    // A label omits the options that all cells of its night have.
-    content.append(DashboardPage.paragraph(finding.cell.settingsLine, style: "note"))
+    content.append(DashboardPage.paragraph(finding.occurrence, style: "note"))
+    if finding.failsNight, let reason = advice.reason {
+      content.append(DashboardPage.paragraph(reason))
+    }
+    content.append(DashboardPage.paragraph(advice.instruction, style: "step"))
+    let lines = advice.commands.map { advice.step == .accept ? "- " + $0 : $0 }
+    if !lines.isEmpty { content.append([Block.code(lines)].markup()) }
+    content.append(.tag("details", [:], joining: details(advice) + evidence))
+    let words = group.findings.flatMap { [$0.id, $0.title, $0.detail, $0.sentence] }
     var terms = FilterTerms(
-      text: [finding.id, finding.title, finding.detail] + finding.cell.searchTerms,
+      text: words + [advice.kind ?? ""] + finding.cell.searchTerms,
       statuses: [finding.status.rawValue, style])
     if let type = finding.signature.queueType { terms.types = [type] }
-    return terms.tag("article", id: anchor, style: "finding " + style, content + evidence)
+    return terms.tag("article", id: anchor, style: "finding " + style, content)
+  }
+
+  private func details(_ advice: FindingAdvice) -> [Markup] {
+    var content = [Markup.tag("summary", [:], "Details")]
+    if !finding.failsNight, let reason = advice.reason {
+      content.append(DashboardPage.paragraph(reason))
+    }
+    for member in group.findings {
+      let facts = [member.title, "first seen in \(member.firstSeen)", "ID " + member.id]
+      content.append(DashboardPage.paragraph(member.detail))
+      content.append(DashboardPage.paragraph(facts.joined(separator: " · "), style: "note"))
+    }
+    // A label omits the options that all cells of its night have.
+    return content + [DashboardPage.paragraph(finding.cell.settingsLine, style: "note")]
   }
 
   private var style: String {

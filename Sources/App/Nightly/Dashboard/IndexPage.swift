@@ -28,14 +28,13 @@ struct IndexPage {
       return DashboardPage.text(title: "Stoat nightly", [heading, hint])
     }
     let id = last.night.plan.id
-    let cards = last.findings.map { finding -> Markup in
-      let card = FindingCard(finding: finding)
+    let cards = FindingGroup.all(of: last.findings).map { group -> Markup in
+      let card = FindingCard(group: group)
       return card.markup(address: DashboardPage.address(of: id, anchor: card.anchor))
     }
     let link = Markup.tag("a", ["href": DashboardPage.address(of: id, anchor: "runs")], "All runs")
     let content: [Markup] = [
-      NightOverview(summary: last).markup(link: link),
-      DashboardPage.filter(statuses: NightOverview.statuses), FindingCard.section(cards),
+      NightOverview(summary: last).markup(link: link, cards: cards),
       DashboardPage.section("Configurations by night", id: "grid", [legend, grid, earlierNights]),
       trends,
     ]

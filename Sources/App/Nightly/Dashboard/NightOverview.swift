@@ -4,14 +4,29 @@ import Report
 /// A night's answer, with which both the index and the night's page open.
 struct NightOverview {
   /// What the status filter offers on those pages.
-  static let statuses: [String] =
+  private static let statuses: [String] =
     NightSummary.CellTally.State.allCases.map(\.rawValue)
     + TrackedFinding.Status.allCases.map(\.rawValue)
+
+  /// With more findings than this, the filter stands above them.
+  private static let maxUnfilteredCards = 5
 
   let summary: NightSummary
 
   /// `link` leads from either page to the other.
-  func markup(link: Markup) -> Markup {
+  func markup(link: Markup, cards: [Markup]) -> Markup {
+    let findings =
+      cards.isEmpty ? Markup() : DashboardPage.section("Findings", id: "findings", cards)
+    let gaps = (hasTasks ? summary.gaps : []).map { DashboardPage.paragraph($0, style: "doubtful") }
+    let counts = Markup(joining: gaps) + counts
+    let filter = DashboardPage.filter(statuses: Self.statuses)
+    let rest =
+      cards.count > Self.maxUnfilteredCards
+      ? [filter, findings, counts] : [findings, counts, filter]
+    return header(link: link) + Markup(joining: rest)
+  }
+
+  private func header(link: Markup) -> Markup {
     let night = summary.night
     let started = Readable.time(unixNanoseconds: Int64(night.plan.started) &* 1_000_000_000)
     let elapsed = Readable.duration(night.status.elapsed)
@@ -23,22 +38,26 @@ struct NightOverview {
     let warnings = summary.warnings.map { DashboardPage.paragraph($0, style: "doubtful") }
     return Markup.tag(
       "header", [:], Markup.tag("p", ["class": "eyebrow"], eyebrow, link),
-      Markup.tag("h1", [:], Markup(title)), [verdict].markup(), isRunning ? Markup() : counts,
-      Markup(joining: warnings))
+      Markup.tag("h1", [:], Markup(title)), [verdict].markup(), Markup(joining: warnings))
   }
 
   /// The counts and gaps of such a night would be outdated; the page's script shows its progress.
   private var isRunning: Bool { summary.night.status.phase == .running }
 
+  /// If so, the gaps follow the findings, so that the first screen shows what to do.
+  private var hasTasks: Bool { !isRunning && summary.findings.contains(where: \.failsNight) }
+
   private var verdict: Block {
     if isRunning { return .banner("This night has not ended, and has no result yet.", .plain, []) }
-    let doubts = summary.gaps + [summary.rulesWarning].compactMap(\.self)
+    let doubts = (hasTasks ? [] : summary.gaps) + [summary.rulesWarning].compactMap(\.self)
     let isPass = summary.exitCode == 0 && doubts.isEmpty
     let tone: Tone = isPass ? .good : summary.exitCode == 1 ? .bad : .doubtful
-    return .banner(summary.headline, tone, doubts.map(RichText.text))
+    let lines = [summary.tasks].compactMap(\.self) + doubts
+    return .banner(summary.headline, tone, lines.map(RichText.text))
   }
 
   private var counts: Markup {
+    if isRunning { return Markup() }
     let finished = Readable.count(total(\.finished)) + " of " + Readable.count(total(\.planned))
     let canaryTone: String =
       switch summary.canary {

@@ -27,14 +27,13 @@ struct NightPage {
   }
 
   var text: String {
-    let cards = summary.findings.map { finding -> Markup in
-      let card = FindingCard(finding: finding)
-      return card.markup(address: "#" + card.anchor, evidence: sightings(of: finding))
+    let cards = FindingGroup.all(of: summary.findings).map { group -> Markup in
+      let card = FindingCard(group: group)
+      return card.markup(address: "#" + card.anchor, evidence: sightings(of: group.first))
     }
     let link = Markup.tag("a", ["data-store": "index.html", "hidden": "hidden"], "All nights")
     let content: [Markup] = [
-      NightOverview(summary: summary).markup(link: link),
-      DashboardPage.filter(statuses: NightOverview.statuses), FindingCard.section(cards),
+      NightOverview(summary: summary).markup(link: link, cards: cards),
       DashboardPage.section("Runs", id: "runs", [runTable]),
     ]
     let title: String = "Night \(night.plan.id)" + (isRunning ? "" : ": " + summary.headline)

@@ -25,6 +25,8 @@ struct TrendChart {
 
   let series: [Series]
   private let metric: Metric
+  /// The runs whose times are too long because their machine was overloaded.
+  private let overloadedRuns: Int
   private let nights: [NightID]
   /// The distance between two ticks, and the number of ticks above zero.
   private let step: Double
@@ -43,6 +45,7 @@ struct TrendChart {
     let step = ValueAxis.roundStep(atLeast: max(1, Double(maximum) / 3))
     self.series = series
     self.metric = metric
+    overloadedRuns = metric == .loss ? 0 : history.outcomes.joined().count(where: \.isOverloaded)
     self.nights = nights
     self.step = step
     ticks = max(1, Int((Double(maximum) / step).rounded(.up)))
@@ -76,7 +79,12 @@ struct TrendChart {
       ["class": "plot", "viewBox": "0 0 340 124", "role": "img", "aria-label": metric.rawValue],
       joining: axes + series.map { line(of: $0) })
     let legend = Markup.tag("ul", ["class": "legend"], joining: series.map { key(of: $0) })
-    return Markup.tag("figure", [:], caption, picture, legend)
+    let warning =
+      "The machine was overloaded in \(Readable.counted(overloadedRuns, "run")), whose times may "
+      + "be much too long."
+    return Markup.tag(
+      "figure", [:], caption, picture, legend,
+      overloadedRuns > 0 ? DashboardPage.paragraph(warning, style: "note doubtful") : Markup())
   }
 
   private var axes: [Markup] {

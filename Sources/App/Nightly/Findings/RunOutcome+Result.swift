@@ -16,6 +16,7 @@ extension RunOutcome {
     figures = run.queueTypes.map { Figures(measuring: $0) }
     changes = run.recordedChanges ?? []
     rules = result.rules
+    isOverloaded = run.overload != nil
   }
 }
 

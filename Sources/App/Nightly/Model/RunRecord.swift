@@ -71,6 +71,10 @@ package struct RunOutcome: Hashable, Sendable {
   package var changes: [SetupChange] = []
   /// The rules of its verdict; nil in the records of releases before rules 4.
   package var rules: RulesVersion? = .current
+  /// One per finding; empty in the records of releases before 0.4.0.
+  package var explanations: [FindingExplanation] = []
+  /// Whether its machine was, which makes the times among its `figures` too long.
+  package var isOverloaded = false
 
   package init(verdict: Verdict, system: String, reproduce: String) {
     self.verdict = verdict

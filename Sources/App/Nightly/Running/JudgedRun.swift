@@ -21,7 +21,8 @@ extension JudgedRun {
       throw DamagedRun(description: damage.text)
     }
     self.init(
-      outcome: RunOutcome(result, isExpectationExplicit: job.expectation != nil),
+      outcome: RunOutcome(result, isExpectationExplicit: job.expectation != nil)
+        .explained(by: result, in: result.run.identity.directory),
       clusterDirectory: result.clusterDirectory?.lastPathName)
   }
 }

@@ -126,7 +126,8 @@ package final class NightExploration: Sendable {
       record.duration = result.run.identity.duration
       record.directory = kept.directory.lastPathName
       record.outcome = RunOutcome(
-        exploring: result, held: Self.held(in: result, clearing: kept.cleared))
+        exploring: result, held: Self.held(in: result, clearing: kept.cleared)
+      ).explained(by: result, in: kept.directory)
       records.append(record)
     }
     return records

@@ -136,6 +136,10 @@ extension RunOutcome {
     } else if !result.isOfFirstFormat {
       held.append(settings)
     }
+    explanations = findings.map {
+      FindingExplanation(
+        signature: $0.signature, kind: .new, sentence: "The rehearsal failed: " + $0.detail)
+    }
     inconclusive =
       result.runs.lazy.flatMap(\.account.doubts).first
       ?? (result.verdict == .unknown ? result.headline : nil)

@@ -16,6 +16,7 @@ enum RecordRestoration {
   /// A run directory with results.
   private struct Candidate {
     var name: String
+    var path: String
     var spec: RunSpec
     var result: CompareResult
   }
@@ -59,7 +60,7 @@ enum RecordRestoration {
     // A night does not count a run whose history could not be written.
     let warnings = result.run.warnings + (result.control?.warnings ?? [])
     if warnings.contains(where: { $0.kind == .historyWrite }) { return nil }
-    return Candidate(name: name, spec: spec, result: result)
+    return Candidate(name: name, path: directory.path, spec: spec, result: result)
   }
 
   private static func isRun(_ run: PlannedRun, of plan: NightPlan, in found: Candidate) -> Bool {
@@ -110,6 +111,7 @@ enum RecordRestoration {
     let suffix = found.name.removingBytePrefix(identity.directory.lastPathName) ?? ""
     record.clusterDirectory = found.result.clusterDirectory.map { $0.lastPathName + suffix }
     record.outcome = RunOutcome(found.result, isExpectationExplicit: isExplicit)
+      .explained(by: found.result, in: found.path)
     return record
   }
 

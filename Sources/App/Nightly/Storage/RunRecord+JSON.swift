@@ -39,7 +39,19 @@ extension RunOutcome: JSONRecord {
     outcome.figures = try field("figures", \.figures, .list(figures))
     outcome.changes = try field("changes", \.changes, SetupChange.listCodec, omitting: [])
     outcome.rules = try field("rules_version", \.rules, .optional(.rules), omitting: nil)
+    outcome.explanations = try field(
+      "explanations", \.explanations, .list(explanation), omitting: [])
+    outcome.isOverloaded = try field("overloaded", \.isOverloaded, .bool, omitting: false)
     return outcome
+  }
+
+  static let explanation = JSONCodec<FindingExplanation>.object { field in
+    _ = try field("version", { _ in 1 }, .integer(in: 1...1))
+    return try FindingExplanation(
+      signature: field("signature", \.signature, .record), kind: field("kind", \.kind, .choice),
+      sentence: field("sentence", \.sentence, .string), bugs: field("bugs", \.bugs, .list(.string)),
+      fixedVersion: field("fixed_version", \.fixedVersion, .optional(.string)),
+      selector: field("selector", \.selector, .optional(.string)))
   }
 
   static let finding = JSONCodec<RunFinding>.object { field in

@@ -42,45 +42,42 @@ struct SummaryScreen {
     ]
     if summary.canary != .notRun { facts.append("canary \(summary.canary.rawValue)") }
     if summary.retries > 0 { facts.append(Readable.counted(summary.retries, "retry", "retries")) }
-    let failing = summary.findings.filter(\.failsNight)
-    let others = summary.findings.filter { !$0.failsNight }
+    let failing = FindingGroup.all(of: summary.findings.filter(\.failsNight))
+    let others = FindingGroup.all(of: summary.findings.filter { !$0.failsNight })
     let body = [
       section("Failing", failing, showing: shown),
-      .text(
-        failing.isEmpty
-          ? nil
-          : "To accept a finding, add {finding: \"ID\", reason: TEXT} under accepted in the file."),
       section("Other findings", others, showing: shown - failing.count), gaps, changes,
     ]
     return Document(
       title,
       opening: [
-        .text(summary.headline), .text(summary.rulesWarning),
+        .text(summary.headline), .text(summary.tasks), .text(summary.rulesWarning),
         .text(facts.joined(separator: ", ") + "."),
       ],
       body: body + footer)
   }
 
-  private func section(_ title: String, _ findings: [TrackedFinding], showing shown: Int) -> Block {
-    var items = findings.prefix(max(0, shown)).map(lines)
-    let rest = Readable.count(findings.count - items.count)
-    if items.count < findings.count {
+  private func section(_ title: String, _ groups: [FindingGroup], showing shown: Int) -> Block {
+    var items = groups.prefix(max(0, shown)).map(lines)
+    if items.count < groups.count {
+      let rest = Readable.count(groups.dropFirst(items.count).flatMap(\.findings).count)
       items.append([items.isEmpty ? "\(rest) in summary.json" : "and \(rest) more"])
     }
     return .section(title, [.items(items)])
   }
 
-  private func lines(of finding: TrackedFinding) -> [RichText] {
-    let words: String = (finding.acceptance == nil ? "" : "accepted, ") + finding.statusText
-    let label = Readable.shortened(finding.cell.label, to: 80)
-    let subject = RichText.strong(words) + .text(": \(finding.title) in \(label) (")
-    var lines = [subject + .code(finding.id) + .text(")"), .text(finding.detailWithAcceptance)]
-    guard let sighting = finding.sightings.last else { return lines }
-    if let report = report(of: sighting) { lines[1] = lines[1] + .text(" · ") + report }
-    if finding.failsNight, let command = sighting.record.outcome?.reproduce, !command.isEmpty {
-      lines.append(.code(command))
-    }
-    return lines
+  private func lines(of group: FindingGroup) -> [RichText] {
+    let (finding, advice) = (group.first, FindingAdvice(group, store: store))
+    let kind = advice.kind.map { RichText.strong($0 + ".") + " " } ?? ""
+    let sentences = group.findings.map(\.sentence).joined(separator: " ")
+    let cause = finding.failsNight ? advice.reason.map { $0 + " " } ?? "" : ""
+    var facts = [RichText.text(finding.occurrence)]
+    facts += group.findings.map { .text($0.title + " (") + .code($0.id) + ")" }
+    let lines = [
+      kind + .text(sentences), RichText(joining: facts, separator: " · "),
+      finding.sightings.last.flatMap(report), .text(cause + advice.instruction),
+    ]
+    return lines.compactMap(\.self) + advice.commands.map(RichText.code)
   }
 
   /// A link out of the night's directory would break under `latest`, so it is given as text.

@@ -5,11 +5,21 @@ extension TrackedFinding {
   /// The signature in words, such as `mirrored at-least-once`.
   var title: String { Readable.printable(signature.text) }
 
+  /// That of its last sighting; nil if an earlier release recorded it.
+  var explanation: FindingExplanation? {
+    sightings.last?.record.outcome?.explanations.first { $0.signature == signature }
+  }
+
+  /// What happened, without the counterexample.
+  var sentence: String {
+    Readable.shortened(explanation?.sentence ?? Readable.sentence("\(title): \(detail)"), to: 300)
+  }
+
   /// Such as `intermittent (3 of 8 runs)` or `not seen again in 4 runs`.
   var statusText: String {
     let share = "\(Readable.count(failures)) of \(Readable.counted(runs, "run"))"
     switch status {
-    case .new: return "new (\(share))"
+    case .new: return "appeared (\(share))"
     case .stillFailing: return "still failing (\(share))"
     case .intermittent: return "intermittent (\(share))"
     case .notSeenAgain:
@@ -17,6 +27,11 @@ extension TrackedFinding {
       return isOpen ? text : text + ", closed"
     case .notRetested: return isOpen ? "not retested" : "no longer in the matrix, dropped"
     }
+  }
+
+  /// Such as `Still failing (3 of 3 runs) in losing`.
+  var occurrence: String {
+    "\(Readable.sentence(statusText)) in \(Readable.shortened(cell.label, to: 80))"
   }
 
   /// The detail, and whether it is or was accepted.
@@ -32,8 +47,8 @@ extension TrackedFinding.Sighting {
   /// The run's report, relative to its night's directory; nil if the run has no directory.
   var reportInNight: String? { record.directory.map { "runs/\($0)/report.html" } }
 
-  /// The same, relative to the store.
-  var reportInStore: String? { reportInNight.map { "nights/\(night)/\($0)" } }
+  var directoryInStore: String? { record.directory.map { "nights/\(night)/runs/\($0)" } }
+  var reportInStore: String? { directoryInStore.map { $0 + "/report.html" } }
 }
 
 extension NightSummary {
@@ -68,13 +83,17 @@ extension NightSummary {
     }
     if !failing.isEmpty {
       let new = failing.count { $0.status == .new }
-      var kinds: [String] = []
-      if new > 0 { kinds.append(Readable.counted(new, "new finding")) }
-      if new < failing.count {
-        kinds.append(Readable.counted(failing.count - new, "recurring finding"))
-      }
+      let recurring = failing.count - new
+      let change =
+        new == 0
+        ? "nothing new: \(Readable.counted(recurring, "finding")) recurred"
+        : "\(Readable.counted(new, "finding")) appeared"
+          + (recurring > 0 ? " and \(Readable.count(recurring)) recurred" : "")
       let failed = Readable.count(cells.reduce(0) { $0 + $1.failing })
-      clauses.append("\(Readable.list(kinds)) in \(failed) of \(runs)")
+      clauses.append("\(change) in \(failed) of \(runs)")
+      if accepted > 0 {
+        clauses.append("\(Readable.counted(accepted, "other is", "others are")) accepted")
+      }
     } else if finished == 0 {
       clauses.append(planned == 0 ? "no runs were planned" : "no run finished")
     } else if accepted > 0 {

@@ -32,9 +32,9 @@ struct SummaryFileTests {
   @Test func markdownHasEverythingAboutAFinding() {
     let text = Self.summary(cells: 3, failing: 1).markdown
     let parts = [
-      "new (1 of 1 run)", "mirrored at-least-once in cell-0", "746 confirmed messages lost",
+      "Appeared (1 of 1 run) in cell-0", "mirrored at-least-once", "746 confirmed messages lost",
       "[report](runs/cell-0-2/report.html)", "`stoat compare --scenario cell-0 --seed 2`",
-      "not seen again in 1 run", "`nights/night-1/runs/cell-1-1/report.html`",
+      "Not seen again in 1 run", "`nights/night-1/runs/cell-1-1/report.html`",
       "the time budget was spent", "cell-2", "fixed long ago",
     ]
     #expect(parts.filter { !text.contains($0) } == [])
@@ -66,7 +66,7 @@ struct SummaryFileTests {
     }
   }
 
-  @Test func anAcceptedFindingIsMarkedAndLeftOutOfTheHeadline() {
+  @Test func anAcceptedFindingIsCountedApart() {
     let cells = [sampleCell("first"), sampleCell("second")]
     let records = cells.map { sampleRecord($0, seed: 1, findings: [sampleLoss]) }
     var tracker = FindingTracker()
@@ -76,9 +76,9 @@ struct SummaryFileTests {
     entry.settings = cells[1].settings
     night.plan.accepted = [entry]
     let summary = tracker.add(night)
-    #expect(summary.headline == "1 recurring finding in 1 of 2 runs.")
-    let line = "**accepted, still failing (2 of 2 runs)**: mirrored at-least-once in second"
-    #expect(summary.markdown.contains(line))
+    #expect(
+      summary.headline == "Nothing new: 1 finding recurred in 1 of 2 runs; 1 other is accepted.")
+    #expect(summary.markdown.contains("Nothing to do. Accepted: reported"))
   }
 
   @Test func terminalTextEndsWithThePaths() {
@@ -104,7 +104,7 @@ struct SummaryFileTests {
     record.outcome?.reproduce = "stoat compare --scenario 'a|`b'"
     var tracker = FindingTracker()
     let summary = tracker.add(sampleNight(1, cells: [cell], records: [record]))
-    #expect(summary.markdown.contains(##"classic at-least-once in \<b\>\[x\](y) \# z"##))
+    #expect(summary.markdown.contains(##"in \<b\>\[x\](y) \# z"##))
     #expect(summary.markdown.contains("(runs/a%20b%29/report.html)"))
     #expect(summary.markdown.contains("``stoat compare --scenario 'a|`b'``"))
     #expect(!summary.junit.contains("<b>"))

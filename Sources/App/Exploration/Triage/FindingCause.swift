@@ -1,0 +1,28 @@
+import Environment
+import Harness
+package import Judging
+
+/// What is known about the cause of one finding of a run.
+package struct FindingCause: Sendable {
+  package let isDocumented: Bool
+  /// The known bugs that explain all of it, the most specific first.
+  package let bugs: [KnownBug]
+  /// The value of `shrink --finding` that selects it; nil if there is none.
+  package let selector: String?
+
+  /// `run` has been through `Triage`. A run has one finding for the queues of a type, so whatever
+  /// explains it has to explain each of them.
+  package init(of signature: FindingSignature, in run: DraftResult) {
+    let bare = signature.withoutCrashSite
+    let isOfCluster = [Guarantee.clusterRecovers, .cleanLogs].map(\.rawValue)
+      .contains(signature.guarantee)
+    let causes = run.findings.filter { cause in
+      cause.signatures.contains { $0.withoutCrashSite == bare }
+        || isOfCluster && cause.signatures.contains { $0.guarantee == signature.guarantee }
+    }
+    isDocumented = causes.isEmpty && run.documented.contains { $0.withoutCrashSite == bare }
+    let isKnown = causes.allSatisfy { $0.known?.isComplete == true }
+    bugs = isKnown ? causes.flatMap { $0.known?.bugs.prefix(1) ?? [] }.uniqued() : []
+    selector = (causes.first { $0.known?.isComplete != true } ?? causes.first)?.selector
+  }
+}

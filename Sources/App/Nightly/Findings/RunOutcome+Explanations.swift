@@ -1,0 +1,46 @@
+import Exploration
+import Features
+import Harness
+import Installation
+import Judging
+import Operations
+import Report
+
+extension RunOutcome {
+  /// Looks its findings up in the documented behaviour and the known bugs, for which it reads the
+  /// run's directory.
+  func explained(by result: CompareResult, in directory: String) -> RunOutcome {
+    if findings.isEmpty { return self }
+    let run = result.run
+    let triaged = (try? FailingRun(result, in: directory).triaged) ?? DraftResult(result)
+    let isSelfContained = !run.isAttached && run.hosts.isEmpty && run.judgement.application == nil
+    var explained = self
+    explained.explanations = findings.map { finding in
+      var explanation = FindingExplanation(
+        signature: finding.signature, kind: .new,
+        sentence: RunSummary.sentence(about: finding, in: result))
+      if finding.signature.isControl { return explanation }
+      let cause = FindingCause(of: finding.signature, in: triaged)
+      explanation.kind = cause.isDocumented ? .documented : cause.bugs.isEmpty ? .new : .knownBug
+      explanation.bugs = cause.bugs.map { "\($0.reference): \($0.title)" }
+      if isSelfContained {
+        explanation.selector = cause.selector
+        explanation.fixedVersion = Self.version(without: cause.bugs, for: run)
+      }
+      return explanation
+    }
+    return explained
+  }
+
+  /// The first later version that has the fixes and the run's queue types.
+  private static func version(without bugs: [KnownBug], for run: RunResult) -> String? {
+    let isUpgrade = run.schedule.steps.contains { FaultKind(rawValue: $0.name) == .upgrade }
+    guard !bugs.isEmpty, !isUpgrade else { return nil }
+    let current = BrokerRelease(numbersIn: run.identity.systemVersion)
+    return RabbitMQRelease.catalogue.map(\.version).first { version in
+      let release = BrokerRelease(numbersIn: version)
+      return release > current && !bugs.contains { $0.affects(version) }
+        && (release.has(.mirroredQueues) || !run.kinds.contains(.mirrored))
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package import Judging
+
+/// What a night tells its reader about one finding of a run.
+package struct FindingExplanation: Hashable, Sendable {
+  /// What is known about its cause.
+  package enum Kind: String, CaseIterable, Sendable {
+    case documented
+    case knownBug = "known-bug"
+    case new
+  }
+
+  package var signature: FindingSignature
+  package var kind: Kind
+  /// What happened, in the words of the run's report.
+  package var sentence: String
+  /// The known bugs that it matches, each with its report and fix.
+  package var bugs: [String] = []
+  /// An installable version without those bugs, on which the run can be replayed.
+  package var fixedVersion: String?
+  /// The value of `shrink --finding`; nil if `shrink` needs more than the run's directory.
+  package var selector: String?
+}

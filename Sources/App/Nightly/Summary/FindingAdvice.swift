@@ -1,0 +1,123 @@
+import Environment
+import Judging
+import Operations
+import Program
+
+/// What every summary of a night says about a cause of findings: whether it is known, and what to
+/// do next.
+struct FindingAdvice {
+  enum Step {
+    case shrink, rerun, replay, accept
+  }
+
+  private let group: FindingGroup
+  /// The directory of the last sighting, as the commands name it.
+  private let run: String?
+  private let isInStore: Bool
+
+  private var finding: TrackedFinding { group.first }
+  private var explanation: FindingExplanation? { finding.explanation }
+
+  /// Without the path of the `store`, commands are relative to it.
+  init(_ group: FindingGroup, store: String? = nil) {
+    self.group = group
+    run = group.first.sightings.last?.directoryInStore.map { (store.map { $0 + "/" } ?? "") + $0 }
+    isInStore = store == nil
+  }
+
+  /// Nil if it is not known.
+  var kind: String? {
+    explanation.map {
+      switch $0.kind {
+      case .documented: "Documented behaviour"
+      case .knownBug: "Known bug"
+      case .new: "New"
+      }
+    }
+  }
+
+  /// Why it is of that kind.
+  var reason: String? {
+    explanation.map { explanation in
+      let queues = finding.signature.queueType.map { " of \($0.displayName) queues" } ?? ""
+      return switch explanation.kind {
+      case .documented: "RabbitMQ documents this behaviour\(queues) under such faults."
+      case .knownBug: explanation.bugs.map { "It matches \($0)." }.joined(separator: " ")
+      case .new: "It matches no documented behaviour and no known bug."
+      }
+    }
+  }
+
+  /// Nil unless the finding fails the night.
+  var step: Step? {
+    guard finding.failsNight else { return nil }
+    guard let explanation else { return .rerun }
+    return switch explanation.kind {
+    case .documented: .accept
+    case .knownBug: explanation.fixedVersion != nil && run != nil ? .replay : .accept
+    case .new: explanation.selector != nil && run != nil ? .shrink : .rerun
+    }
+  }
+
+  /// The step in a few words, for the opening of a summary.
+  fileprivate var task: (verb: String, subject: String, place: String)? {
+    step.map {
+      switch $0 {
+      case .shrink: ("shrink", "new failure", "")
+      case .rerun: ("repeat", "failed run", "")
+      case .replay: ("replay", "known bug", " on a version with the fix")
+      case .accept:
+        ("accept", explanation?.kind == .documented ? "documented failure" : "known bug", "")
+      }
+    }
+  }
+
+  /// What to do, in words that introduce the `commands`.
+  var instruction: String {
+    guard let step else {
+      let acceptance = finding.acceptance.map { " Accepted: " + Readable.shortened($0, to: 200) }
+      return "Nothing to do." + (acceptance ?? "")
+    }
+    let place = isInStore ? ", from the store's directory" : ""
+    let text =
+      switch step {
+      case .shrink: "Shrink it to a small scenario and a bug report" + place
+      case .rerun: "Run it again, and read its report"
+      case .replay: "Replay it on a version with the fix before you upgrade" + place
+      case .accept: "Accept it, by adding this to \"accepted\" in the nightly file"
+      }
+    let expiry = finding.expiredAcceptance.map { "Its acceptance expired on \($0). " } ?? ""
+    return expiry + text + ":"
+  }
+
+  /// A shell command, or the entries for the nightly file.
+  var commands: [String] {
+    let directory = ShellWord.quoted(run ?? "")
+    switch step {
+    case .shrink?:
+      let selector = ShellWord.quoted(explanation?.selector ?? "")
+      return ["stoat shrink \(directory) --finding \(selector) --output \(finding.id).yaml"]
+    case .replay?:
+      let version = ShellWord.quoted(explanation?.fixedVersion ?? "")
+      let replay = "stoat replay \(directory) --rabbitmq \(version)"
+      return ["stoat rabbitmq install \(version) && " + replay]
+    case .accept?:
+      return group.findings.map { "{finding: \"\($0.id)\", reason: \(kind ?? "")}" }
+    case .rerun?: return [finding.sightings.last?.record.outcome?.reproduce].compactMap(\.self)
+    case nil: return []
+    }
+  }
+}
+
+extension NightSummary {
+  /// Such as `To do: shrink 1 new failure; accept 2 known bugs.`; nil if the night has not passed,
+  /// but no finding is the reason.
+  var tasks: String? {
+    let advice = FindingGroup.all(of: findings).map { FindingAdvice($0) }
+    let tasks = advice.compactMap(\.task).grouped { [$0.verb, $0.subject] }.map { alike in
+      "\(alike[0].verb) \(Readable.counted(alike.count, alike[0].subject))\(alike[0].place)"
+    }
+    if tasks.isEmpty { return exitCode == 0 && rulesWarning == nil ? "Nothing to do." : nil }
+    return "To do: \(tasks.joined(separator: "; "))."
+  }
+}

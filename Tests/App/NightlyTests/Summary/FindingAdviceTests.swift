@@ -1,0 +1,95 @@
+import CanonicalJSON
+import Harness
+import Judging
+import Operations
+import TestSupport
+import Testing
+
+@testable import Nightly
+
+/// A night says of each finding what is known about it, and what to do.
+@Suite struct FindingAdviceTests {
+  private static func summary(_ explanation: FindingExplanation?, isAccepted: Bool = false)
+    -> NightSummary
+  {
+    let cell = sampleCell("losing")
+    var record = sampleRecord(cell, seed: 1, findings: [sampleLoss])
+    record.outcome?.explanations = [explanation].compactMap(\.self)
+    var night = sampleNight(1, cells: [cell], records: [record])
+    if isAccepted { night.plan.accepted = [AcceptedFinding(queueType: .mirrored, reason: "Ours.")] }
+    var tracker = FindingTracker()
+    return tracker.add(night)
+  }
+
+  private static func explanation(
+    _ kind: FindingExplanation.Kind, fixedIn version: String? = nil, selector: String? = nil
+  ) -> FindingExplanation {
+    FindingExplanation(
+      signature: sampleLoss.signature, kind: kind, sentence: "Messages were lost.",
+      fixedVersion: version, selector: selector)
+  }
+
+  @Test(
+    arguments: [
+      (explanation(.documented), .accept, "{finding: "),
+      (explanation(.knownBug), .accept, "{finding: "),
+      (explanation(.knownBug, fixedIn: "4.1.3"), .replay, "runs/losing-1 --rabbitmq 4.1.3"),
+      (explanation(.new, selector: "a b"), .shrink, "runs/losing-1 --finding 'a b' --output"),
+      (explanation(.new), .rerun, "stoat compare --scenario losing"),
+      (nil, .rerun, "stoat compare --scenario losing"),
+    ] as [(FindingExplanation?, FindingAdvice.Step, String)])
+  func everySummaryGivesTheSameStep(
+    explanation: FindingExplanation?, step: FindingAdvice.Step, command: String
+  ) throws {
+    let summary = Self.summary(explanation)
+    let advice = FindingAdvice(FindingGroup.all(of: summary.findings)[0])
+    #expect(advice.step == step && advice.commands.first?.contains(command) == true)
+    let tasks = try #require(summary.tasks)
+    for text in [
+      summary.markdown, summary.terminalText(store: "s"), NightPage(summary, directory: "").text,
+      IndexPage(recent: [summary], earlier: []).text,
+    ] {
+      #expect(
+        [summary.findings[0].sentence, advice.kind ?? tasks, tasks].allSatisfy(text.contains))
+    }
+  }
+
+  @Test(arguments: [("a", [2]), ("b", [1, 1])])
+  func theSymptomsOfOneBugShareTheirStep(otherBug: String, entries: [Int]) {
+    let stall = RunFinding(
+      FindingSignature(queueType: .mirrored, guarantee: "progress"), detail: "")
+    let cell = sampleCell("losing")
+    var record = sampleRecord(cell, seed: 1, findings: [sampleLoss, stall])
+    record.outcome?.explanations = [(sampleLoss, "a"), (stall, otherBug)].map {
+      FindingExplanation(signature: $0.signature, kind: .knownBug, sentence: $0.detail, bugs: [$1])
+    }
+    var tracker = FindingTracker()
+    let summary = tracker.add(sampleNight(1, cells: [cell], records: [record]))
+    #expect(
+      FindingGroup.all(of: summary.findings).map { FindingAdvice($0).commands.count } == entries)
+  }
+
+  @Test func anAcceptedFindingNeedsNothing() {
+    let summary = Self.summary(Self.explanation(.new, selector: "a"), isAccepted: true)
+    #expect(FindingAdvice(FindingGroup.all(of: summary.findings)[0]).commands.isEmpty)
+    #expect(summary.tasks == "Nothing to do.")
+  }
+
+  @Test(arguments: [(false, FindingExplanation.Kind.new), (true, .documented)])
+  func aLossIsDocumentedOnlyUnderFaults(hasFaults: Bool, kind: FindingExplanation.Kind) throws {
+    let directory = "Tests/App/CommandLineTests/Runs/nofaults"
+    var result = try ResultsFile.read(ProjectFiles.text(directory + "/results.json"))
+    if !hasFaults { result.run.timeline.faults = [] }
+    let outcome = RunOutcome(result, isExpectationExplicit: false)
+      .explained(by: result, in: ProjectFiles.root + "/" + directory)
+    let loss = try #require(outcome.explanations.first { $0.signature == sampleLoss.signature })
+    #expect(loss.kind == kind && loss.sentence.hasPrefix("Mirrored queues lost "))
+  }
+
+  @Test func theFirstVersionOfAnExplanationOpens() throws {
+    let text = try ProjectFiles.text("Tests/Fixtures/explained-record-1.json")
+    let record = try RunRecord(JSONReader(JSONValue(parsing: text), path: "$"))
+    #expect(record.outcome?.explanations.first?.kind == .knownBug)
+    #expect(record.json.text(pretty: true) == text)
+  }
+}
