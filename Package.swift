@@ -665,7 +665,7 @@ let targets: [Target] = [
     [
       "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "SystemControl",
       "Scenarios", "Hosts", "Systems", "Store", "Judging", "Report", "Program", "Planning",
-      "Execution", "Evidence", "Nightly", "TestSupport", nioHTTP1,
+      "Execution", "Evidence", "Exploration", "Nightly", "TestSupport", nioHTTP1,
     ]),
   tests(
     .process, "Tests/App/ClusterTests",

@@ -19,7 +19,9 @@ struct PlainSummary {
       ApplicationAnswer.all(in: [run]).first.map { [$0.text] } ?? [
         losses, duplicates, unavailability,
       ]
-    return (figures + [faults, control, unasked, verdict]).filter { !$0.isEmpty }
+    return (figures + [run.overload?.warning() ?? "", faults, control, unasked, verdict]).filter {
+      !$0.isEmpty
+    }
   }
 
   /// The paragraph.

@@ -80,6 +80,9 @@ struct ReportAgain: ParsableCommand {
       say(runs, unfinished)
     } else {
       Terminal.complain("this output is \(StoredResults.caution)")
+      if let warning = MachineOverload.warning(about: runs.map(\.result.run)) {
+        Terminal.complain("warning: " + warning)
+      }
       for run in runs {
         for outcome in expectation.outcomes(for: run.result) {
           Terminal.say(Readable.printable("\(run.source.name): \(outcome.line)"))

@@ -6,7 +6,7 @@ import Testing
 
 /// Times from an overloaded machine are qualified wherever they are shown.
 @Suite struct MachineOverloadTests {
-  private static let processors = EnvironmentSetting("processors", "2 (AMD EPYC)")
+  private static let processors = EnvironmentSetting("machine of Stoat, processors", "2 (AMD EPYC)")
 
   @Test(
     arguments: [
@@ -32,7 +32,8 @@ import Testing
     let (run, series) = (RunReport(result), CampaignReport([result, result]))
     let texts = [
       run.html, run.markdown, run.text(style), TerminalSummary(result, style: style).text,
-      series.html, series.markdown, assessment.html, assessment.markdown,
+      JUnitReport([result]).text, CampaignTable([result]).text, series.html, series.markdown,
+      assessment.html, assessment.markdown,
       assessment.summary(style: style, exitCode: 0, page: nil),
     ]
     #expect(texts.map { $0.contains("was overloaded") } == texts.map { _ in isOverloaded })

@@ -7,6 +7,9 @@ package struct MachineOverload: Hashable, Sendable {
   package static let usedTime = "processor time used"
   package static let stolenTime = "processor time stolen"
 
+  /// As results.json and as environment.json name it.
+  private static let processors = ["machine of Stoat, processors", "processors"]
+
   private static let maxLoadPerProcessor = 4.0
   private static let maxUsedPerMille = 900.0
   private static let maxStolenPerMille = 200.0
@@ -21,7 +24,7 @@ package struct MachineOverload: Hashable, Sendable {
       return word.flatMap { Double($0) }.flatMap { (0..<1e6).contains($0) ? $0 : nil }
     }
     let load = [Self.finalLoad, Self.worstLoad].compactMap(number).max()
-    if let load, let processors = number("processors"),
+    if let load, let processors = Self.processors.compactMap(number).first,
       load >= processors * Self.maxLoadPerProcessor
     {
       evidence = "a load average of \(load) on \(Readable.counted(Int(processors), "processor"))"
@@ -32,6 +35,11 @@ package struct MachineOverload: Hashable, Sendable {
     } else {
       return nil
     }
+  }
+
+  /// Those of a run's settings that are evidence for or against it.
+  package static func settings(among all: [EnvironmentSetting]) -> [EnvironmentSetting] {
+    all.filter { (processors + [finalLoad, worstLoad, usedTime, stolenTime]).contains($0.name) }
   }
 
   /// What a page says beside the times of these runs; nil if none was overloaded.

@@ -57,7 +57,7 @@ package struct RunReport {
     let opening = Block.text(PlainSummary(result).text)
     return Document(
       run.titleLine,
-      opening: [opening, .overload(of: [run])] + (ApplicationSection(run)?.blocks ?? []),
+      opening: [opening] + (ApplicationSection(run)?.blocks ?? []),
       body: results + closing
     ).text(style) + "\n"
   }

@@ -28,7 +28,9 @@ package struct RunSummary {
     let control = finding.signature.isControl ? result.control : nil
     let own = Headline(CompareResult(run: control ?? result.run)).clause(about: finding.signature)
     let isUnmet = finding.signature.guarantee == FindingSignature.expectation
-    let clause = own ?? (isUnmet ? "the run did not meet its expectation: " : "") + finding.detail
+    let clause =
+      own ?? (isUnmet ? "the run did not meet its expectation: " : "the run failed: ")
+      + finding.detail
     let text = control == nil ? clause : "in the control run without faults, " + clause
     return Readable.sentence(Readable.printable(text)) + "."
   }

@@ -120,6 +120,11 @@ package struct CheckJob: Sendable {
       }
       result.run.warnings.insert(RunWarning(.other, note), at: 0)
     }
+    if input.isRun, !updates,
+      let stored = try? StoredResults.read(in: RunDirectory(existing: input.location))
+    {
+      result.run.environment += MachineOverload.settings(among: stored.run.environment)
+    }
     if input.isBundle {
       result.run.reproduce = "\(ProgramName.quoted) check \(input.name)"
       result.control?.reproduce = "\(ProgramName.quoted) check \(input.name)"

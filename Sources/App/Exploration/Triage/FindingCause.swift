@@ -20,9 +20,16 @@ package struct FindingCause: Sendable {
       cause.signatures.contains { $0.withoutCrashSite == bare }
         || isOfCluster && cause.signatures.contains { $0.guarantee == signature.guarantee }
     }
-    isDocumented = causes.isEmpty && run.documented.contains { $0.withoutCrashSite == bare }
+    // The simulator knows the cause of each loss, and reports one that its faults did not cause.
+    let hasUnexplainedLoss = run.findings.flatMap(\.signatures).contains {
+      $0.guarantee == SimulatorViolation.unexplainedLoss
+    }
+    isDocumented =
+      causes.isEmpty && !hasUnexplainedLoss
+      && run.documented.contains { $0.withoutCrashSite == bare }
     let isKnown = causes.allSatisfy { $0.known?.isComplete == true }
     bugs = isKnown ? causes.flatMap { $0.known?.bugs.prefix(1) ?? [] }.uniqued() : []
-    selector = (causes.first { $0.known?.isComplete != true } ?? causes.first)?.selector
+    let suspects = causes.isEmpty && hasUnexplainedLoss ? run.findings : causes
+    selector = (suspects.first { $0.known?.isComplete != true } ?? suspects.first)?.selector
   }
 }

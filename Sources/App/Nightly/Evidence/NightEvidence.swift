@@ -51,6 +51,14 @@ package struct NightEvidence: Sendable {
 
   package var collection: RunCollection { RunCollection(directory, runsIn: "runs/") }
 
+  /// False if it has none.
+  var matchesManifest: Bool {
+    let manifest = try? RunManifest(in: directory, format: .night)
+    return manifest?.differences(in: directory, mayBeUnlisted: collection.isLeftOut).isEmpty == true
+  }
+
+  var isSigned: Bool { Paths.isFile("\(directory.path)/\(RunManifest.signatureName)") }
+
   /// Writes the night's manifest, unless the stored one is current. A night changes when it is
   /// resumed, merged or pruned; the signature of an outdated manifest is removed.
   package func writeManifest() throws -> RunCollection.Content {

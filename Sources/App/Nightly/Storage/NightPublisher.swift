@@ -1,3 +1,4 @@
+import Evidence
 import Program
 import Judging
 
@@ -20,11 +21,20 @@ package enum NightPublisher {
 
   /// Restores lost records from run directories, rebuilds the index and publishes every night.
   /// Returns the newest night's summary. If unreadable files remain, it then throws their errors.
+  ///
+  /// A night that matched its manifest still does afterwards. If it is signed, its files stay as
+  /// they are.
   package static func rebuild(_ store: NightStore) throws -> NightSummary? {
+    let intact = try store.nightIDs().compactMap { id -> (id: NightID, night: NightEvidence)? in
+      guard let night = try? NightEvidence(at: store.directory(of: id)), night.matchesManifest
+      else { return nil }
+      return (id, night)
+    }
     for night in try store.nightIDs() { try RecordRestoration.restore(night, in: store) }
     NightIndex.discard(in: store)
     var history = try StoreHistory(store)
-    try history.publish(from: 0)
+    try history.publish(from: 0, except: Set(intact.filter(\.night.isSigned).map(\.id)))
+    for (_, night) in intact where !night.isSigned { _ = try night.writeManifest() }
     guard history.damage.isEmpty else {
       let errors = history.damage.values.flatMap { $0 }.sorted()
       let count = Readable.counted(errors.count, "unreadable file")
@@ -66,7 +76,7 @@ private struct StoreHistory {
   }
 
   /// Writes the outputs of the nights from position `first` on, and of those that lack theirs.
-  mutating func publish(from first: Int) throws {
+  mutating func publish(from first: Int, except kept: Set<NightID> = []) throws {
     guard let newest = summaries.last?.night.plan else { return }
     // First, so that no page links to a removed run, and a full disk has room for the outputs.
     let pruned = Pruning.prune(
@@ -78,7 +88,7 @@ private struct StoreHistory {
       if position >= first { summaries[position].warnings = warnings }
       let summary = summaries[position]
       let id = summary.night.plan.id
-      let isStale = position >= first || !isPublished(id)
+      let isStale = position >= first && !kept.contains(id) || !isPublished(id)
       if isStale { try SummaryFiles.write(summary, in: store) }
       if isStale || Self.refers(summary, to: pruned.nights) { changed.insert(id) }
     }

@@ -40,8 +40,9 @@ struct FindingAdvice {
   var reason: String? {
     explanation.map { explanation in
       let queues = finding.signature.queueType.map { " of \($0.displayName) queues" } ?? ""
+      let remedy = finding.signature.queueType == .mirrored ? " Quorum queues avoid it." : ""
       return switch explanation.kind {
-      case .documented: "RabbitMQ documents this behaviour\(queues) under such faults."
+      case .documented: "RabbitMQ documents this behaviour\(queues) under such faults." + remedy
       case .knownBug: explanation.bugs.map { "It matches \($0)." }.joined(separator: " ")
       case .new: "It matches no documented behaviour and no known bug."
       }
@@ -84,7 +85,8 @@ struct FindingAdvice {
       case .shrink: "Shrink it to a small scenario and a bug report" + place
       case .rerun: "Run it again, and read its report"
       case .replay: "Replay it on a version with the fix before you upgrade" + place
-      case .accept: "Accept it, by adding this to \"accepted\" in the nightly file"
+      case .accept:
+        "Accept it, so that nights pass. Add this to \"accepted\" in the nightly file"
       }
     let expiry = finding.expiredAcceptance.map { "Its acceptance expired on \($0). " } ?? ""
     return expiry + text + ":"
@@ -103,7 +105,12 @@ struct FindingAdvice {
       return ["stoat rabbitmq install \(version) && " + replay]
     case .accept?:
       return group.findings.map { "{finding: \"\($0.id)\", reason: \(kind ?? "")}" }
-    case .rerun?: return [finding.sightings.last?.record.outcome?.reproduce].compactMap(\.self)
+    case .rerun?:
+      guard let command = finding.sightings.last?.record.outcome?.reproduce else { return [] }
+      let expectation = finding.cell.settings.first { $0.name == "expect" }?.value
+      let isUnmet = finding.signature.guarantee == FindingSignature.expectation
+      guard isUnmet, let expectation else { return [command] }
+      return ["\(command) --expect \(ShellWord.quoted(expectation))"]
     case nil: return []
     }
   }

@@ -40,7 +40,7 @@ struct FindingGroup {
       explanation.sentence = ""
       explanation.signature = FindingSignature(queueType: found.signature.queueType, guarantee: "")
       facts = [
-        finding.sightings.last?.directoryInStore, finding.statusText, finding.acceptance,
+        finding.sightings.last?.directoryInStore, finding.status.rawValue, finding.acceptance,
         finding.expiredAcceptance,
       ]
     }

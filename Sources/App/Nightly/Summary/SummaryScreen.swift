@@ -61,7 +61,7 @@ struct SummaryScreen {
     var items = groups.prefix(max(0, shown)).map(lines)
     if items.count < groups.count {
       let rest = Readable.count(groups.dropFirst(items.count).flatMap(\.findings).count)
-      items.append([items.isEmpty ? "\(rest) in summary.json" : "and \(rest) more"])
+      items.append([.text((items.isEmpty ? rest : "and \(rest) more") + " in the dashboard")])
     }
     return .section(title, [.items(items)])
   }

@@ -74,8 +74,9 @@ extension NightSummary {
     let finished = cells.reduce(0) { $0 + $1.finished }
     let planned = cells.reduce(0) { $0 + $1.planned }
     let runs = Readable.counted(finished, "run")
-    let failing = findings.filter(\.failsNight)
-    let accepted = findings.count { $0.isSeenTonight && $0.acceptance != nil }
+    let causes = FindingGroup.all(of: findings).map(\.first)
+    let failing = causes.filter(\.failsNight)
+    let accepted = causes.count { $0.isSeenTonight && $0.acceptance != nil }
     let gone = findings.count { $0.status == .notSeenAgain && $0.acceptance == nil }
     var clauses: [String] = []
     if canary == .missed {
@@ -86,8 +87,8 @@ extension NightSummary {
       let recurring = failing.count - new
       let change =
         new == 0
-        ? "nothing new: \(Readable.counted(recurring, "finding")) recurred"
-        : "\(Readable.counted(new, "finding")) appeared"
+        ? "nothing new: \(Readable.counted(recurring, "failure")) recurred"
+        : "\(Readable.counted(new, "failure")) appeared"
           + (recurring > 0 ? " and \(Readable.count(recurring)) recurred" : "")
       let failed = Readable.count(cells.reduce(0) { $0 + $1.failing })
       clauses.append("\(change) in \(failed) of \(runs)")
@@ -97,7 +98,7 @@ extension NightSummary {
     } else if finished == 0 {
       clauses.append(planned == 0 ? "no runs were planned" : "no run finished")
     } else if accepted > 0 {
-      clauses.append("\(Readable.counted(accepted, "accepted finding")) and no others in \(runs)")
+      clauses.append("\(Readable.counted(accepted, "accepted failure")) and no others in \(runs)")
     } else {
       clauses.append("no findings in \(runs)")
     }

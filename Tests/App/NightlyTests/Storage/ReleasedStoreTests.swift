@@ -1,3 +1,4 @@
+import Evidence
 import Program
 import CanonicalJSON
 import Hosts
@@ -69,5 +70,18 @@ import Testing
     #expect(newest?.night.plan.id == ids.last)
     let rebuilt = try ids.map { try answer(of: $0) }
     #expect(rebuilt == stored)
+  }
+
+  @Test(arguments: [false, true])
+  func aRebuildKeepsANightVerifiable(isSigned: Bool) throws {
+    _ = try NightPublisher.rebuild(store)
+    let directory = store.directory(of: try #require(store.nightIDs().last))
+    try SmallFile.replace(directory + "/summary.md", with: Array("Earlier words.".utf8))
+    let night = try #require(try NightEvidence(at: directory))
+    _ = try night.writeManifest()
+    if isSigned { try SmallFile.replace(directory + "/manifest.json.sig", with: [0]) }
+    _ = try NightPublisher.rebuild(store)
+    #expect(night.matchesManifest && night.isSigned == isSigned)
+    #expect(try (Paths.text(of: directory + "/summary.md") == "Earlier words.") == isSigned)
   }
 }

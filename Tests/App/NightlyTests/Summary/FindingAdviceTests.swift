@@ -1,4 +1,5 @@
 import CanonicalJSON
+import Exploration
 import Harness
 import Judging
 import Operations
@@ -73,6 +74,17 @@ import Testing
     let summary = Self.summary(Self.explanation(.new, selector: "a"), isAccepted: true)
     #expect(FindingAdvice(FindingGroup.all(of: summary.findings)[0]).commands.isEmpty)
     #expect(summary.tasks == "Nothing to do.")
+  }
+
+  @Test func aLossThatTheSimulatorCannotExplainIsNew() throws {
+    var run = DraftResult(
+      try ResultsFile.read(
+        ProjectFiles.text("Tests/App/CommandLineTests/Runs/nofaults/results.json")))
+    #expect(FindingCause(of: sampleLoss.signature, in: run).isDocumented)
+    let invariant = FindingSignature(queueType: nil, guarantee: SimulatorViolation.unexplainedLoss)
+    run.findings = [TrialFinding(invariant, detail: "")]
+    let cause = FindingCause(of: sampleLoss.signature, in: run)
+    #expect(!cause.isDocumented && cause.selector == invariant.text)
   }
 
   @Test(arguments: [(false, FindingExplanation.Kind.new), (true, .documented)])

@@ -77,7 +77,7 @@ struct SummaryFileTests {
     night.plan.accepted = [entry]
     let summary = tracker.add(night)
     #expect(
-      summary.headline == "Nothing new: 1 finding recurred in 1 of 2 runs; 1 other is accepted.")
+      summary.headline == "Nothing new: 1 failure recurred in 1 of 2 runs; 1 other is accepted.")
     #expect(summary.markdown.contains("Nothing to do. Accepted: reported"))
   }
 
