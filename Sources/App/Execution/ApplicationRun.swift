@@ -55,10 +55,17 @@ package struct ApplicationRun: Sendable {
       name: plan.name, seed: plan.seed, system: "\(description.name) \(description.version)",
       originUnixNanoseconds: WallClock.unixNanoseconds(), nodes: system.nodes, queues: [],
       clients: [])
-    _ = try await ApplicationRun(
+    let sampler = MachineSampler(of: LocalHost())
+    let (_, outcome, _) = try await ApplicationRun(
       plan: plan, directory: directory, header: header, migration: migration
     ).execute(
-      on: system, loop: loop, clock: MonotonicClock(), machine: { HarnessWatch() }, watch: { _ in })
+      on: system, loop: loop, clock: MonotonicClock(), machine: { sampler.sample() },
+      watch: { _ in })
+    let watch = await sampler.conclude(loopLag: outcome.largestLag, system: system)
+    try await onOwnThread {
+      let surroundings = Surroundings(of: LocalHost(), directory: directory.path)
+      try RunRecords(directory: directory).write(description, surroundings, watch: watch)
+    }
   }
 
   /// Returns the plan with the queues that the programs declared, which it has stored.

@@ -5,7 +5,6 @@ import Features
 import Harness
 import Hosts
 import Judging
-import Locks
 import NIOCore
 import Operations
 import Program
@@ -47,14 +46,8 @@ struct RunStage: Sendable {
       let known = SystemCapabilities.attached(nodes: plan.cluster.nodes).confirming(release)
       if let refusal = known.refusals(ofSettingsIn: plan).first { throw CommandFailure(refusal) }
     }
-    let machine = machine
-    let figures = machine.figures()
-    let worstLoad = Lock<UInt64?>(nil)
-    let load: RunExecutor.MachineWatch = {
-      let now = machine.figures()
-      if let now { worstLoad.withLock { $0 = max($0 ?? 0, now.loadHundredths) } }
-      return SelfWatch.machine(since: figures, now: now)
-    }
+    let sampler = MachineSampler(of: machine)
+    let load: RunExecutor.MachineWatch = { sampler.sample() }
     let tracing = (system as? any ReplicaTracing).flatMap { $0.tracesReplicas ? $0 : nil }
     try await tracing?.restartTraces()
     var stage = self
@@ -73,9 +66,7 @@ struct RunStage: Sendable {
     }
     description.settings += outcome.effectiveSettings
     description.changes += outcome.changes
-    var watch = await SelfWatch(
-      loopLag: outcome.largestLag, system: system, before: figures, after: machine.figures())
-    watch.worstLoadHundredths = worstLoad.withLock { $0 }
+    let watch = await sampler.conclude(loopLag: outcome.largestLag, system: system)
     var warnings = outcome.warnings.map { RunWarning(.other, $0) }
     if description.isAttached, description.name != "rabbitmq" {
       let text =

@@ -51,6 +51,8 @@ private struct RehearsalDirectory {
     #expect(json["verdict"] == "valid")
     let log = try Paths.text(of: directory.scratch.file(path + "/run-1/script.log"))
     #expect(log.contains("== step upgrade-") == RehearsalDirectory.hasCondaForge, "\(log)")
+    let environment = try Paths.text(of: directory.scratch.file(path + "/run-1/environment.json"))
+    #expect(environment.contains("processor time used"))
     #expect(try await directory.stoat("bundle", path, "bundle.tar.gz").succeeded)
     #expect(try await directory.stoat("verify", "bundle.tar.gz").succeeded)
     for checked in ["bundle.tar.gz", path + "/run-1"] {

@@ -55,6 +55,18 @@ import Testing
     #expect(statuses(of: files).first == (file.isEmpty ? .passed : .failed))
   }
 
+  @Test func anOverloadedMachineQualifiesThePauses() throws {
+    let directory = try BundleAccess.open(
+      ProjectFiles.root + "/Tests/Fixtures/rehearsal-2.tar.gz", acceptsRehearsal: true)
+    let files = try #require(RehearsalFiles(at: directory))
+    #expect(try files.read().overloadWarning == nil)
+    let environment =
+      #"{"machine": {"processors": "2"}, "harness": {"load average, worst": "30.5"}}"#
+    try files.collection.directory.write(
+      Array(environment.utf8), to: files.path("run-1/environment.json"))
+    #expect(try files.read().overloadWarning?.contains("30.5 on 2 processors") == true)
+  }
+
   @Test func anEditedVerdictIsFound() throws {
     let edited = try files(editing: "rehearsal.json") { $0.replacing("invalid", with: "valid") }
     #expect(statuses(of: edited).first == .failed)
