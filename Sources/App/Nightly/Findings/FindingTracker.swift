@@ -96,7 +96,11 @@ package struct FindingTracker {
         clean += 1
       }
     }
-    // Summaries link to the last sighting, which should be one that fails the night.
+    // Summaries link to the last sighting, which should be one that fails the night, and is the
+    // least explained: a documented loss in one run must not hide a new one in another.
+    seen = [FindingExplanation.Kind?.none, .documented, .knownBug, .new].flatMap { kind in
+      seen.filter { $0.record.outcome?.explanation(of: signature)?.kind == kind }
+    }
     seen = seen.filter { $0.found.isExpected } + seen.filter { !$0.found.isExpected }
     let isNew = finding.failures == 0
     finding.failures += seen.count

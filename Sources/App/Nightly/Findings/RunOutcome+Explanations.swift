@@ -7,6 +7,10 @@ import Operations
 import Report
 
 extension RunOutcome {
+  func explanation(of signature: FindingSignature) -> FindingExplanation? {
+    explanations.first { $0.signature == signature }
+  }
+
   /// Looks its findings up in the documented behaviour and the known bugs, for which it reads the
   /// run's directory.
   func explained(by result: CompareResult, in directory: String) -> RunOutcome {

@@ -1,5 +1,6 @@
 import Harness
 import Judging
+import Operations
 
 extension TrackedFinding {
   /// The signature in words, such as `mirrored at-least-once`.
@@ -7,12 +8,24 @@ extension TrackedFinding {
 
   /// That of its last sighting; nil if an earlier release recorded it.
   var explanation: FindingExplanation? {
-    sightings.last?.record.outcome?.explanations.first { $0.signature == signature }
+    sightings.last?.record.outcome?.explanation(of: signature)
   }
 
   /// What happened, without the counterexample.
   var sentence: String {
-    Readable.shortened(explanation?.sentence ?? Readable.sentence("\(title): \(detail)"), to: 300)
+    Readable.shortened(explanation?.sentence ?? sentenceOfEarlierRelease, to: 300)
+  }
+
+  private var sentenceOfEarlierRelease: String {
+    let figures = sightings.last?.record.outcome?.figures.first {
+      $0.queueType == signature.queueType
+    }
+    guard signature.guarantee == Guarantee.atLeastOnce.rawValue, !signature.isControl,
+      let figures, figures.lost > 0
+    else { return Readable.sentence("\(title): \(detail)") }
+    return Readable.sentence(figures.queueType.displayName)
+      + " queues lost \(Readable.count(figures.lost)) of "
+      + Readable.counted(figures.confirmed, "confirmed message") + "."
   }
 
   /// Such as `intermittent (3 of 8 runs)` or `not seen again in 4 runs`.

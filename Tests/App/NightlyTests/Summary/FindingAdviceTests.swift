@@ -70,6 +70,18 @@ import Testing
       FindingGroup.all(of: summary.findings).map { FindingAdvice($0).commands.count } == entries)
   }
 
+  @Test func aDocumentedLossInOneRunDoesNotHideANewOneInAnother() {
+    let cell = sampleCell("losing")
+    let records = [FindingExplanation.Kind.new, .documented].enumerated().map { seed, kind in
+      var record = sampleRecord(cell, seed: UInt64(seed), findings: [sampleLoss])
+      record.outcome?.explanations = [Self.explanation(kind)]
+      return record
+    }
+    var tracker = FindingTracker()
+    let summary = tracker.add(sampleNight(1, cells: [cell], records: records))
+    #expect(summary.findings.map(\.explanation?.kind) == [.new])
+  }
+
   @Test func anAcceptedFindingNeedsNothing() {
     let summary = Self.summary(Self.explanation(.new, selector: "a"), isAccepted: true)
     #expect(FindingAdvice(FindingGroup.all(of: summary.findings)[0]).commands.isEmpty)
