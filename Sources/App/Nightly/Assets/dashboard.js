@@ -116,6 +116,14 @@ async function followProgress(box, url) {
   }
 }
 
+// A reader who follows the link of a finding wants its evidence.
+function unfoldTarget() {
+  const card = document.getElementById(location.hash.slice(1))?.closest(".finding");
+  if (card) card.querySelector("details").open = true;
+}
+
+unfoldTarget();
+addEventListener("hashchange", unfoldTarget);
 const root = storeRoot();
 all("form.filter").forEach(enableFilter);
 if (root !== null) {

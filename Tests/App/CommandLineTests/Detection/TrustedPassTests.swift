@@ -51,7 +51,8 @@ import Testing
     let assess = "assess --system simulated --kinds quorum -q "
     let text = try await scratch.expectRun(
       assess + "--load 3s --scenario uncommitted-tail --budget 25s", exits: 2)
-    #expect(text.contains("No fault was tested. The assessment is incomplete: 1 scenario skipped"))
+    #expect(text.contains("No fault was tested. The assessment is incomplete: 1 scenario did not"))
+    #expect(text.contains("(uncommitted-tail)") && text.contains("m --resume"))
     #expect(try await scratch.expectRun(assess + "--budget 1s", exits: 2).contains("not RabbitMQ"))
   }
 
