@@ -118,7 +118,8 @@ async function followProgress(box, url) {
 
 // A reader who follows the link of a finding wants its evidence.
 function unfoldTarget() {
-  const card = document.getElementById(location.hash.slice(1))?.closest(".finding");
+  const target = document.getElementById(location.hash.slice(1));
+  const card = target && target.closest(".finding");
   if (card) card.querySelector("details").open = true;
 }
 
