@@ -19,9 +19,11 @@ struct PlainSummary {
       ApplicationAnswer.all(in: [run]).first.map { [$0.text] } ?? [
         losses, duplicates, unavailability,
       ]
-    return (figures + [run.overload?.warning() ?? "", faults, control, unasked, verdict]).filter {
-      !$0.isEmpty
-    }
+    return
+      (figures + [MachineOverload.warning(about: [run]) ?? "", faults, control, unasked, verdict])
+      .filter {
+        !$0.isEmpty
+      }
   }
 
   /// The paragraph.

@@ -44,14 +44,16 @@ package struct MachineOverload: Hashable, Sendable {
 
   /// What a page says beside the times of these runs; nil if none was overloaded.
   package static func warning(about runs: [RunResult]) -> String? {
-    let overloads = runs.compactMap(\.overload)
-    return overloads.first?.warning(
-      during: runs.count == 1 ? nil : "\(overloads.count) of \(runs.count) runs")
+    warning(of: runs.map(\.overload))
   }
 
-  package func warning(during runs: String? = nil) -> String {
-    "The machine was overloaded\(runs.map { " in " + $0 } ?? "") (\(evidence)), so latencies, "
-      + "pauses and outages may be much too long."
+  /// `runs` has nil for each run that was not overloaded.
+  package static func warning(of runs: [MachineOverload?]) -> String? {
+    let overloads = runs.compactMap(\.self)
+    guard let first = overloads.first else { return nil }
+    let share = runs.count == 1 ? "" : " in \(overloads.count) of \(runs.count) runs"
+    return "The machine was overloaded\(share) (\(first.evidence)), so latencies, pauses and "
+      + "outages may be much too long."
   }
 }
 

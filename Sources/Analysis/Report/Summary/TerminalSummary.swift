@@ -82,7 +82,9 @@ package struct TerminalSummary {
     opening += layout.paragraph(oneOf: summary.headlineWordings, limit: 6, tone: .strong, rest: "")
     var closing = layout.paragraph(result.verdictLine, tone: result.verdict.tone)
     closing += rulesWarning(layout) + footer.lines(of: result, layout)
-    let overload = run.overload.map { layout.paragraph($0.warning(), tone: .doubtful) }
+    let overload = MachineOverload.warning(about: [run]).map {
+      layout.paragraph($0, tone: .doubtful)
+    }
     let all: [[String]] = [
       opening, layout.lines(of: summary.table) + (overload ?? []),
       findings.lines(layout, shown: shown, examples: examples),

@@ -35,8 +35,8 @@ struct StreamSigns {
         confirmedLate.insert(message)
       }
       highest[message.client] = max(before, message.sequence)
-    case .completed(let operation, .info):
-      // The publish has timed out, so any confirm is late.
+    case .completed(let operation, .info(.timeout)):
+      // Any confirm that still arrives is late.
       if let message = pending.removeValue(forKey: operation)?.message {
         confirmedLate.insert(message)
       }

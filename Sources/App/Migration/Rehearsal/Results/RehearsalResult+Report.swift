@@ -19,11 +19,7 @@ extension RehearsalResult {
   }
 
   /// Stands beside the pauses; nil if no run was overloaded.
-  package var overloadWarning: String? {
-    let overloads = runs.compactMap(\.account.overload)
-    return overloads.first?.warning(
-      during: runs.count == 1 ? nil : "\(overloads.count) of \(runs.count) runs")
-  }
+  package var overloadWarning: String? { MachineOverload.warning(of: runs.map(\.account.overload)) }
 
   /// One row per run.
   package var overview: DataTable {
