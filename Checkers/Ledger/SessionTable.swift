@@ -73,10 +73,18 @@ struct SessionTable: Sendable {
 
   var count: Int { sessions.count }
 
-  subscript(place: Int) -> LedgerSession {
-    @_transparent _read { yield sessions[place] }
-    _modify { yield &sessions[place] }
-  }
+  #if DEBUG
+    /// Swift 6.3 miscompiles `_read` unless it is inlined, which a debug build does not do.
+    subscript(place: Int) -> LedgerSession {
+      get { sessions[place] }
+      _modify { yield &sessions[place] }
+    }
+  #else
+    subscript(place: Int) -> LedgerSession {
+      @_transparent _read { yield sessions[place] }
+      _modify { yield &sessions[place] }
+    }
+  #endif
 
   /// The place of a session, which need not have been opened in the history.
   mutating func place(of session: SessionID) throws(CheckerFailure) -> Int {

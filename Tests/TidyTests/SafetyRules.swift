@@ -16,16 +16,23 @@ extension Rule {
   }
 
   /// Swift 6.3 can read a large value that a `_read` accessor yields after it has freed the
-  /// accessor's frame (swiftlang/swift#89836). A transparent accessor has no frame in any build.
+  /// accessor's frame (swiftlang/swift#89836). A transparent accessor has no frame, but is inlined
+  /// into other files only in a whole-module build.
   static let readAccessors = Rule(
-    "A _read accessor is @_transparent",
+    "A _read accessor is @_transparent, and absent from debug builds",
     samples: [
-      .bad("Sources/A/B.swift", "var a: B {\n  _read { yield b }\n}", line: 2),
-      .good("Sources/A/B.swift", "var a: B {\n  @_transparent _read { yield b }\n}"),
+      .bad("Sources/A/B.swift", "#if DEBUG\n#else\nvar a: B { _read { yield b } }", line: 3),
+      .bad("Sources/A/B.swift", "var a: B {\n  @_transparent _read { yield b }\n}", line: 2),
+      .good("Sources/A/B.swift", "#if DEBUG\n#else\nvar a: B { @_transparent _read { yield b } }"),
     ]
   ) { file in
-    file.places(of: "_read {").filter { !file.token($0 - 1).hasSuffix("_transparent") }
-      .map { (file.tokens[$0].line, "_read") }
+    file.places(of: "_read {").filter { place in
+      let directives = file.lines.prefix(file.tokens[place].line).map { $0.drop { $0 == " " } }
+        .filter { $0.hasPrefix("#") }
+      return !file.token(place - 1).hasSuffix("_transparent")
+        || directives.suffix(2) != ["#if DEBUG", "#else"]
+    }
+    .map { (file.tokens[$0].line, "_read") }
   }
 
   /// `!` after a value, a type or `as`.

@@ -13,11 +13,19 @@ struct Clients: RandomAccessCollection, Sendable {
   var startIndex: Int { 0 }
   var endIndex: Int { all.count }
 
-  /// Yields the client in place: a getter and setter would copy its buffers on every change.
-  subscript(place: Int) -> Client {
-    @_transparent _read { yield all[place] }
-    _modify { yield &all[place] }
-  }
+  #if DEBUG
+    /// Swift 6.3 miscompiles `_read` unless it is inlined, which a debug build does not do.
+    subscript(place: Int) -> Client {
+      get { all[place] }
+      _modify { yield &all[place] }
+    }
+  #else
+    /// Yields the client in place: a getter and setter would copy its buffers on every change.
+    subscript(place: Int) -> Client {
+      @_transparent _read { yield all[place] }
+      _modify { yield &all[place] }
+    }
+  #endif
 
   func place(of link: ClientLink) -> Int? {
     let place = all.firstPlace { $0.link.number < link.number }

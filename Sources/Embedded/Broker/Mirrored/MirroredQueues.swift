@@ -39,11 +39,19 @@ struct MirroredQueues: RandomAccessCollection, Sendable {
   var startIndex: Int { 0 }
   var endIndex: Int { all.count }
 
-  /// Yields the queue in place: a getter and setter would copy its messages on every change.
-  subscript(place: Int) -> MirroredQueue {
-    @_transparent _read { yield all[place] }
-    _modify { yield &all[place] }
-  }
+  #if DEBUG
+    /// Swift 6.3 miscompiles `_read` unless it is inlined, which a debug build does not do.
+    subscript(place: Int) -> MirroredQueue {
+      get { all[place] }
+      _modify { yield &all[place] }
+    }
+  #else
+    /// Yields the queue in place: a getter and setter would copy its messages on every change.
+    subscript(place: Int) -> MirroredQueue {
+      @_transparent _read { yield all[place] }
+      _modify { yield &all[place] }
+    }
+  #endif
 
   /// The bytes that count towards the memory limit, besides those of masters.
   var footprint: Int { all.reduce(0) { $0 + $1.group.bytes } }
