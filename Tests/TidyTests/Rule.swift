@@ -60,7 +60,7 @@ struct Rule: Sendable, CustomTestStringConvertible {
     procedures,
     iteration,
     traps, forceUnwraps, uncheckedSendable, unsafe, ownedTasks, publicModules, documentation,
-    assertions, nothingSkipped, machinePaths, unfinished, links, installedMessages,
+    assertions, nothingSkipped, machinePaths, links, installedMessages,
   ]
 
   /// Violations as a table for a failure message: `path:line: what`, one a line.

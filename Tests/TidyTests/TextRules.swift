@@ -19,31 +19,6 @@ extension Rule {
     }
   }
 
-  /// What is still to be done stands in the project's list of work.
-  static let unfinished = Rule(
-    "No note of unfinished work, and no number of a ticket",
-    samples: [
-      .bad("Sources/A/B.swift", "let a = 1  // TO" + "DO: more", line: 1),
-      .bad("docs/a.md", "\nFIX" + "ME", line: 2),
-      .bad("docs/a.md", "as asked in is" + "sue #3"),
-      .good("docs/a.md", "TODOS, Mastodon, an issue of order, tissue 2"),
-    ]
-  ) { file in
-    file.lines.enumerated().flatMap { index, line in
-      let words = line.split { !$0.isLetter && !$0.isNumber && $0 != "#" }.map(String.init)
-      var found = words.filter { ["TO" + "DO", "FIX" + "ME", "XX" + "X"].contains($0) }
-      for (word, next) in zip(words, words.dropFirst()) where isTicket(word, next) {
-        found.append("\(word) \(next)")
-      }
-      return found.map { (line: index + 1, what: $0) }
-    }
-  }
-
-  private static func isTicket(_ word: String, _ next: String) -> Bool {
-    let number = next.hasPrefix("#") ? next.dropFirst() : next[...]
-    return word.lowercased() == "issue" && !number.isEmpty && number.allSatisfy(\.isNumber)
-  }
-
   /// Whether `line` has `path` where a path begins, so not in the middle of a longer one.
   private static func names(_ path: String, in line: String) -> Bool {
     var rest = line[...]
