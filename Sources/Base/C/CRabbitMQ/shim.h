@@ -3,9 +3,16 @@
 
 #include <sys/time.h>
 
+/* From rabbitmq-c 0.12, the headers without the directory are deprecated. */
+#if __has_include(<rabbitmq-c/amqp.h>)
+#include <rabbitmq-c/amqp.h>
+#include <rabbitmq-c/framing.h>
+#include <rabbitmq-c/tcp_socket.h>
+#else
 #include <amqp.h>
 #include <amqp_framing.h>
 #include <amqp_tcp_socket.h>
+#endif
 
 /* The login takes variable arguments, which Swift cannot pass. */
 static inline amqp_rpc_reply_t stoat_amqp_login_plain(
