@@ -320,7 +320,7 @@ let targets: [Target] = [
     ["Environment", "CanonicalJSON", "Harness", "Hosts", "Systems", "Store"], optimized: false),
   module(
     .shell, "Sources/App/Installation",
-    ["CScripts", "Environment", "Locks", "Features", "Hosts", "Systems", "Program"],
+    ["CScripts", "Environment", "Locks", "Features", "Hosts", "Systems", "Store", "Program"],
     optimized: false),
   module(
     .shell, "Sources/App/Planning",

@@ -15,21 +15,15 @@ package struct ArchiveInstaller: Sendable {
   /// Installs `archive`, which must contain the version or series `expected` if that is given.
   /// `erlang` is a directory or an installed RabbitMQ version; nil chooses a supported Erlang.
   package func install(
-    _ archive: String, expecting expected: String?, erlang: String?
+    _ archive: ArchiveSource, expecting expected: String?, erlang: String?
   ) async throws -> InstallOutcome {
-    guard Paths.isFile(archive) else {
-      throw CommandFailure.usage(
-        Paths.isDirectory(archive)
-          ? "\(archive) is a directory, not an archive: use it with --rabbitmq-home \(archive)"
-          : "cannot read \(archive): no such file")
-    }
-    return try await session.exclusively {
+    try await session.exclusively {
+      let (file, checksum) = try await archive.fetch(in: session)
       let directory = try InstallDirectory(creating: session.staging + "/new", source: .archive)
-      let version = try await unpack(archive, to: directory.home)
+      let version = try await unpack(file, named: archive.name, to: directory.home)
       if let expected, RabbitMQRelease.match(expected, among: [version]) == nil {
-        throw CommandFailure.usage("\(archive) contains RabbitMQ \(version), not \(expected)")
+        throw CommandFailure.usage("\(archive.name) contains RabbitMQ \(version), not \(expected)")
       }
-      let checksum = try await sha256(of: archive)
       let packages = ["rabbitmq-server \(version)-generic-unix (SHA-256 \(checksum))"]
       let target = UnpackedRabbitMQ.directory(of: version)
       let isInstalled = UnpackedRabbitMQ.versions.contains(version)
@@ -39,14 +33,14 @@ package struct ArchiveInstaller: Sendable {
           throw CommandFailure.conflict(
             with: version, source == .archive ? "from another archive" : "from \(source.rawValue)")
         }
-        if erlang == nil { return InstallOutcome(version: version, isNew: false) }
+        if erlang == nil { return reinstalled(version) }
       }
       let root = try await erlangRoot(erlang, for: directory.home, version: version)
       if isInstalled {
         guard host.resolvedPath(target + "/erlang") == root else {
           throw CommandFailure.conflict(with: version, "with another Erlang")
         }
-        return InstallOutcome(version: version, isNew: false)
+        return reinstalled(version)
       }
       try directory.link("erlang", to: root)
       try directory.complete(packages: packages)
@@ -56,13 +50,19 @@ package struct ArchiveInstaller: Sendable {
     }
   }
 
+  private func reinstalled(_ version: String) -> InstallOutcome {
+    UnpackedRabbitMQ.markInstalledLast(version)
+    return InstallOutcome(version: version, isNew: false)
+  }
+
   /// Makes the archive's RabbitMQ directory `home`, and returns its version.
-  private func unpack(_ archive: String, to home: String) async throws -> String {
+  private func unpack(_ file: String, named archive: String, to home: String) async throws -> String
+  {
     let content = session.staging + "/content"
     try host.makeDirectory(content)
     session.report("unpacking \(archive)")
     let result = try await session.run(
-      "tar", ["-x", "--no-same-owner", "-f", Paths.absolute(archive), "-C", content])
+      "tar", ["-x", "--no-same-owner", "-f", file, "-C", content])
     guard result.succeeded else {
       throw CommandFailure(
         ExitStatus.corrupt, "tar could not unpack \(archive) \(result.failureSummary)")
@@ -81,15 +81,6 @@ package struct ArchiveInstaller: Sendable {
       RabbitMQRelease.isWellFormed(version)
     else { throw invalid }
     return version
-  }
-
-  private func sha256(of archive: String) async throws -> String {
-    let result = try await session.run("sha256sum", [Paths.absolute(archive)])
-    guard result.succeeded else {
-      throw CommandFailure(ExitStatus.failure, "cannot read \(archive) \(result.failureSummary)")
-    }
-    // The line starts with a backslash if the file name has one.
-    return String(result.output.drop(while: { $0 == "\\" }).prefix(64))
   }
 
   private func erlangRoot(

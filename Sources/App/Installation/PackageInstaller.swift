@@ -6,6 +6,9 @@ import Systems
 
 /// Downloads a RabbitMQ with its Erlang from Debian or conda-forge into the user's cache.
 package struct PackageInstaller: Sendable {
+  /// An exit code of scripts/rabbitmq.
+  private static let versionIsGoneStatus: Int32 = 3
+
   private let session: InstallSession
 
   package init(_ session: InstallSession) {
@@ -20,13 +23,15 @@ package struct PackageInstaller: Sendable {
     if let outcome = try existing(release.version, from: source) { return outcome }
     return try await session.exclusively {
       if let outcome = try existing(release.version, from: source) { return outcome }
-      if release.sources.contains(.debian), missingDebianTools.isEmpty {
-        return try await installFromDebian(release.version)
+      if release.sources.contains(.debian), missingDebianTools.isEmpty,
+        let outcome = try await installFromDebian(release.version)
+      {
+        return outcome
       }
       if release.sources.contains(.condaForge), let micromamba {
         return try await installFromCondaForge(release.version, with: micromamba)
       }
-      throw missingTools(for: release)
+      throw unavailable(release)
     }
   }
 
@@ -58,9 +63,11 @@ package struct PackageInstaller: Sendable {
     }
   }
 
-  private func missingTools(for release: RabbitMQRelease) -> CommandFailure {
+  private func unavailable(_ release: RabbitMQRelease) -> CommandFailure {
     var lines = ["cannot download RabbitMQ \(release.version):"]
-    if release.sources.contains(.debian) {
+    if release.sources.contains(.debian), missingDebianTools.isEmpty {
+      lines.append("Debian does not have this version.")
+    } else if release.sources.contains(.debian) {
       lines.append(
         "Debian's packages need programs that are not in PATH: "
           + missingDebianTools.joined(separator: ", ")
@@ -77,12 +84,17 @@ package struct PackageInstaller: Sendable {
     return CommandFailure(ExitStatus.unavailable, lines.joined(separator: "\n  "))
   }
 
-  private func installFromDebian(_ version: String) async throws -> InstallOutcome {
+  /// Nil if Debian no longer has the version.
+  private func installFromDebian(_ version: String) async throws -> InstallOutcome? {
     session.report("downloading RabbitMQ \(version) from Debian")
     let script = String(cString: stoat_debian_script())
     let result = try await session.run(
       "bash", ["-c", script, "rabbitmq", version], variables: ["STOAT_STAGING": session.staging])
-    // The script also succeeds if Debian has replaced the version with a newer one.
+    if result.ending == .exited(Self.versionIsGoneStatus) {
+      let reason = result.errors.textLines.last ?? ""
+      session.report(reason.removingBytePrefix("rabbitmq: ") ?? reason)
+      return nil
+    }
     guard result.succeeded, let name = installedName(of: version) else {
       throw CommandFailure(
         ExitStatus.unavailable,

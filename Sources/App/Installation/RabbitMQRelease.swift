@@ -24,7 +24,7 @@ package struct RabbitMQRelease: Hashable, Sendable {
 
   /// The versions known to be installable, oldest first. conda-forge may have others.
   package static var catalogue: [RabbitMQRelease] {
-    Set(debian + condaForge).sorted(by: isOlder).map { version in
+    sorted(Array(Set(debian + condaForge)), installedAt: { _ in 0 }).map { version in
       var sources: [InstallSource] = debian.contains(version) ? [.debian] : []
       if condaForge.contains(version) { sources.append(.condaForge) }
       return RabbitMQRelease(version: version, sources: sources)
@@ -40,22 +40,24 @@ package struct RabbitMQRelease: Hashable, Sendable {
     if let version = match(text, among: offered.map(\.version)),
       let release = offered.first(where: { $0.version == version })
     {
-      return Self(version: version, sources: source.map { [$0] } ?? release.sources)
+      // Debian keeps one version per release, so conda-forge is always the fallback.
+      let sources = release.sources.filter { $0 != .condaForge } + [.condaForge]
+      return Self(version: version, sources: source.map { [$0] } ?? sources)
     }
     if isWellFormed(text) {
       if let upstream = text.cut(atFirst: "-")?.before {
         if debian.contains(upstream), source != .condaForge {
           return Self(version: text, sources: [.debian])
         }
-      } else if text == numericPart(of: text), source != .debian {
-        return Self(version: text, sources: [.condaForge])
+      } else if text == numericPart(of: text), source != .debian || isInDebianSeries(text) {
+        return Self(version: text, sources: [source ?? .condaForge])
       }
     }
     let place = source.map { " in \($0.rawValue)" } ?? ""
     throw CommandFailure.usage(
       "unknown RabbitMQ version \"\(text)\"\(place); known: "
         + offered.map(\.version).joined(separator: ", ")
-        + ". For another version, give the path of its generic-unix archive.")
+        + ". For another version, give the path or URL of its generic-unix archive.")
   }
 
   /// The version to which a replay upgrades, given the `--upgrade-to` of the original run and the
@@ -66,11 +68,11 @@ package struct RabbitMQRelease: Hashable, Sendable {
     return [recorded, requested].compactMap(\.self).first { !$0.contains(byte: "/") }
   }
 
-  /// `text` itself if it is among `versions`, or the newest of them in the series `text`.
+  /// `text` itself if it is among `versions`, or the last of them in the series `text`.
   static func match(_ text: String, among versions: [String]) -> String? {
     if versions.contains(text) { return text }
     guard text.fields(separatedBy: ".").count == 2 else { return nil }
-    return versions.filter { $0.hasBytePrefix(text + ".") }.max(by: isOlder)
+    return versions.last { $0.hasBytePrefix(text + ".") }
   }
 
   /// Whether `text` is three numbers, optionally with a suffix such as `-rc.1` or `-6+deb13u2`.
@@ -80,10 +82,28 @@ package struct RabbitMQRelease: Hashable, Sendable {
       && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || ".+~-".contains($0)) }
   }
 
-  /// Orders versions by their numbers, then by their suffixes.
-  package static func isOlder(_ first: String, _ second: String) -> Bool {
-    let (left, right) = (BrokerRelease(numbersIn: first), BrokerRelease(numbersIn: second))
-    return left == right ? first < second : left < right
+  /// Oldest first. Unreleased builds precede the release with the same numbers. Their suffixes may
+  /// be commit hashes, so they are in the order of their installation.
+  static func sorted(_ versions: [String], installedAt: (String) -> Int) -> [String] {
+    versions.map { version in
+      (
+        BrokerRelease(numbersIn: version), isUnreleased(version) ? installedAt(version) : .max,
+        version
+      )
+    }.sorted { $0 < $1 }.map(\.2)
+  }
+
+  /// True for `4.4.0-alpha.1b7c90aa`, and false for `4.0.5` and Debian's `4.0.5-6`.
+  private static func isUnreleased(_ version: String) -> Bool {
+    let suffix = version.dropFirst(numericPart(of: version).count)
+    let isDebianRevision = suffix.first == "-" && suffix.dropFirst().first?.isNumber == true
+    return !suffix.isEmpty && !isDebianRevision
+  }
+
+  /// Whether a Debian release may have moved on to this version.
+  private static func isInDebianSeries(_ version: String) -> Bool {
+    let series = BrokerRelease(numbersIn: version).series
+    return debian.contains { BrokerRelease(numbersIn: $0).series == series }
   }
 
   private static func numericPart(of version: String) -> String {

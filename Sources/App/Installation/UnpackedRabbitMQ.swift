@@ -61,8 +61,20 @@ package enum UnpackedRabbitMQ {
 
   static func directory(of version: String) -> String { "\(cache)/\(prefix)\(version)" }
 
+  /// Makes a series prefer this build to the other unreleased builds with its numbers.
+  static func markInstalledLast(_ version: String) {
+    utimes(directory(of: version) + "/packages", nil)
+  }
+
   private static func names(having file: String) -> [String] {
-    (Paths.readableEntries(of: cache) ?? []).compactMap { $0.removingBytePrefix(prefix) }
-      .filter { Paths.isFile("\(directory(of: $0))/\(file)") }.sorted(by: RabbitMQRelease.isOlder)
+    let names = (Paths.readableEntries(of: cache) ?? []).compactMap {
+      $0.removingBytePrefix(prefix)
+    }
+    .filter { Paths.isFile("\(directory(of: $0))/\(file)") }
+    return RabbitMQRelease.sorted(names) { name in
+      var status = stat()
+      stat("\(directory(of: name))/\(file)", &status)
+      return status.st_mtim.tv_sec * 1_000_000 + status.st_mtim.tv_nsec / 1000
+    }
   }
 }

@@ -71,7 +71,7 @@ struct Doctor: AsyncParsableCommand {
     findings += await [attempt(nodeProgram), attempt(loopback), attempt(openFiles)]
     for finding in findings {
       Terminal.say("\(finding.isGood ? "ok      " : "missing ") \(finding.text)")
-      if let warning = finding.warning { Terminal.say("warning  \(warning)") }
+      for warning in finding.warnings { Terminal.say("warning  \(warning)") }
     }
     Terminal.say(await fuse())
     do throws(SystemFailure) {
@@ -86,8 +86,8 @@ struct Doctor: AsyncParsableCommand {
   private struct Finding {
     var isGood = true
     var text: String
-    /// A doubt that does not prevent runs.
-    var warning: String?
+    /// Doubts that do not prevent runs.
+    var warnings: [String] = []
   }
 
   /// An error says what is missing.
@@ -112,8 +112,9 @@ struct Doctor: AsyncParsableCommand {
       text: "RabbitMQ \(found.version) on Erlang \(found.erlangVersion), with \(kinds) queues; "
         + found.release.featureSummary + (name.map { " (\($0))" } ?? ""))
     if case .unsupported(let reason) = found.erlangCompatibility {
-      finding.warning = "\(reason); nodes may not run on Erlang \(found.erlangVersion)"
+      finding.warnings.append("\(reason); nodes may not run on Erlang \(found.erlangVersion)")
     }
+    if let warning = found.versionWarning { finding.warnings.append(warning) }
     return finding
   }
 

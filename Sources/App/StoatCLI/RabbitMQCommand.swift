@@ -34,10 +34,11 @@ struct RabbitMQInstall: AsyncParsableCommand {
     discussion: """
       Debian's packages need apt-get, dpkg-deb, patchelf and file; conda-forge needs micromamba. \
       Both include Erlang. A generic-unix archive uses an Erlang that is already on this machine. \
-      A version that is already installed is left unchanged.
+      An archive at a URL needs curl and --sha256. A version that is already installed is left \
+      unchanged.
 
-      Exit codes: 0 installed, 64 usage error, 65 invalid archive, 69 the download failed or a \
-      program is missing, 130 interrupted.
+      Exit codes: 0 installed, 64 usage error, 65 invalid archive or wrong checksum, 69 the \
+      download failed or a program is missing, 130 interrupted.
 
       Example:
         stoat rabbitmq install 3.13.7
@@ -47,7 +48,7 @@ struct RabbitMQInstall: AsyncParsableCommand {
 
   @Argument(
     help: ArgumentHelp(
-      "A version (3.13.7), a series (3.13) for its newest known version, or an archive's path.",
+      "A version (3.13.7), a series (3.13) for its newest known one, or an archive's path or URL.",
       valueName: "version"),
     completion: .custom { _, _, _ in RabbitMQRelease.catalogue.map(\.version) })
   var target: String?
@@ -66,6 +67,11 @@ struct RabbitMQInstall: AsyncParsableCommand {
   var archive: String?
 
   @Option(
+    help: ArgumentHelp(
+      "The archive's SHA-256 checksum; required for a URL. (default: none)", valueName: "hex"))
+  var sha256: String?
+
+  @Option(
     help: """
       The Erlang for an archive: a directory with bin/erl, or an installed RabbitMQ version whose \
       Erlang to share. (default: a supported one, from PATH or from an installed version)
@@ -82,6 +88,7 @@ struct RabbitMQInstall: AsyncParsableCommand {
     if case .unsupported(let reason) = found.erlangCompatibility {
       Terminal.complain("warning: \(reason); nodes may not run on Erlang \(found.erlangVersion)")
     }
+    if let warning = found.versionWarning { Terminal.complain("warning: \(warning)") }
     let state = outcome.isNew ? "is installed" : "was already installed"
     Terminal.say("RabbitMQ \(found.version) on Erlang \(found.erlangVersion) \(state). To test it:")
     Terminal.say("  stoat compare --rabbitmq \(outcome.version)")
@@ -97,8 +104,9 @@ struct RabbitMQInstall: AsyncParsableCommand {
         throw CommandFailure.usage("use either --from or an archive, not both")
       }
       let expected = archive == nil ? nil : target
+      let source = try ArchiveSource(file, sha256: sha256)
       return {
-        try await ArchiveInstaller(session).install(file, expecting: expected, erlang: erlang)
+        try await ArchiveInstaller(session).install(source, expecting: expected, erlang: erlang)
       }
     }
     guard let version = target else {
@@ -109,6 +117,7 @@ struct RabbitMQInstall: AsyncParsableCommand {
       throw CommandFailure.usage(
         "--erlang applies only to an archive: downloads include their Erlang")
     }
+    guard sha256 == nil else { throw CommandFailure.usage("--sha256 applies only to an archive") }
     let source = try from.map { name -> InstallSource in
       try known("source", name, among: Self.repositories) {
         Self.repositories.contains($0) ? InstallSource(rawValue: $0) : nil

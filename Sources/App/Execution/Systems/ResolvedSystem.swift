@@ -28,6 +28,11 @@ package struct ResolvedSystem: Sendable {
   /// The RabbitMQ that the nodes start with, on this machine or on their first host.
   package var installation: RabbitMQInstallation? { installations?.first }
 
+  /// Doubts about the versions that the nodes start with and upgrade to.
+  package var versionWarnings: [String] {
+    [installations?.first, installations?.next].compactMap { $0?.versionWarning }
+  }
+
   /// Why this machine does not have the RabbitMQ that the nodes start with.
   package var missingBroker: CommandFailure? { installations?.missingFirst }
 

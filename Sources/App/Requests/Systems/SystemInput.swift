@@ -79,7 +79,9 @@ package struct SystemInput: Sendable {
 
   /// The same, with what it supports.
   package func resolved(isDryRun: Bool = false, notices: Notices) async throws -> ResolvedSystem {
-    try await spec(isDryRun: isDryRun, notices: notices).resolved()
+    let system = try await spec(isDryRun: isDryRun, notices: notices).resolved()
+    notices.warn(system.versionWarnings)
+    return system
   }
 
   /// A version as it is, or a directory as an absolute path. An installed version takes precedence

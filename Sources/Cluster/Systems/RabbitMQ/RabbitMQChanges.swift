@@ -43,6 +43,10 @@ extension RabbitMQInstallation {
     if case .unsupported(let reason) = erlangCompatibility {
       changes.append(SetupChange(.erlang, "used unsupported Erlang \(erlangVersion) (\(reason))"))
     }
+    if isNamedAfterGitTag {
+      changes.append(
+        SetupChange(.distribution, "treated the source build \(version) as \(release)"))
+    }
     // `stoat rabbitmq install` also records the packages of conda-forge, which has no erlang-base.
     let isFromDebian = packages.contains { $0.hasPrefix("erlang-base ") }
     let unpacked = isFromDebian ? packages.first { $0.hasPrefix("rabbitmq-server ") } : nil

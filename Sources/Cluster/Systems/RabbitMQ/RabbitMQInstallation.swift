@@ -24,6 +24,18 @@ package struct RabbitMQInstallation: Hashable, Sendable {
 
   package var release: BrokerRelease { BrokerRelease(numbersIn: version) }
 
+  /// A build from Git names itself after the nearest tag, as in `4.2.0+beta.4.1017.g5b09e55`.
+  /// That tag can be several series older than the code.
+  var isNamedAfterGitTag: Bool { version.hasBytePrefix("\(release)+") }
+
+  /// Why `release` may be wrong, and what to do; nil if nothing suggests that.
+  package var versionWarning: String? {
+    guard isNamedAfterGitTag else { return nil }
+    return "RabbitMQ \(version) took its version from a Git tag, so Stoat treats it as \(release), "
+      + "although its code may be much newer. Build it with PROJECT_VERSION set to the release "
+      + "that it will become."
+  }
+
   /// Where Debian's and RPM packages put the scripts.
   package static let packagedHome = "/usr/lib/rabbitmq"
 
