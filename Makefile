@@ -16,6 +16,8 @@ BUILD = STOAT_STATIC_RUNTIME=1 scripts/build/swift build $(SWIFT_FLAGS) $(BUILD_
 STOAT = .build/release/stoat
 QUICK_STOAT = .build/quick/release/stoat
 SEED = 1
+# RabbitMQ 4 has no mirrored queues. Unless the system's package is a 3.x, the demo installs this one.
+DEMO_VERSION = $(if $(shell ls -d /usr/lib/rabbitmq/lib/rabbitmq_server-3.* 2>/dev/null),,3.10.8)
 SWIFT_CODE = Package.swift Examples Sources Workloads Checkers Tests
 
 .PHONY: demo demo-rabbitmq build install package check test test-unit test-build soak bench \
@@ -31,16 +33,22 @@ endef
 # Classic, mirrored and quorum queues under the same faults, on the embedded broker. The last fault
 # begins by 32 s; the shorter load leaves the 60 s outage limit untested.
 demo: bootstrap-embedded
-	STOAT_TARGETS='stoat stoat-node' scripts/build/swift build $(QUICK_FLAGS) $(BUILD_FLAGS)
+	@test -x $(QUICK_STOAT) || echo 'The first build takes several minutes. The demo itself takes about one.'
+	@STOAT_TARGETS='stoat stoat-node' scripts/build/progress scripts/build/swift build $(QUICK_FLAGS) $(BUILD_FLAGS)
 	@scripts/build/note-commit $(QUICK_STOAT)
 	$(QUICK_STOAT) compare --system embedded --scenario split-brain --seed $(SEED) --no-control --load 36s --expect scenario
+	@echo
+	@echo "The demo succeeded: \"mirrored: invalid\" is the expected result. During the partition, both sides"
+	@echo "confirmed messages for the mirrored queue, and one side's were discarded when its node rejoined."
+	@echo "RabbitMQ documents this loss. The quorum queue confirms only what a majority has stored, and lost nothing."
 	@echo
 	@echo "This ran on Stoat's embedded broker, a model of RabbitMQ; it is not evidence about RabbitMQ."
 	@echo "To build the optimised program, install RabbitMQ and run the same faults on it: make demo-rabbitmq"
 
 # The same on RabbitMQ, with a control run and the full load: about four minutes.
 demo-rabbitmq: build
-	$(STOAT) compare --scenario split-brain --seed $(SEED)
+	$(if $(DEMO_VERSION),@scripts/bootstrap --versions && $(STOAT) rabbitmq install $(DEMO_VERSION) >/dev/null)
+	$(STOAT) compare --scenario split-brain --seed $(SEED) $(DEMO_VERSION:%=--rabbitmq %)
 
 build: bootstrap
 	$(BUILD_PROGRAMS)
@@ -63,7 +71,7 @@ test-unit: bootstrap-embedded
 	$(BUILD) --build-tests
 	@scripts/test/all unit
 
-# One test target and only what it depends on: make check T=Broker, or with a filter F=Journal.
+# `swift test`. T=Broker builds only that test target and its dependencies, and F=Journal is a filter.
 check: bootstrap-tests
 	@scripts/test/one '$(T)' '$(F)' $(BUILD_FLAGS)
 
@@ -144,7 +152,8 @@ bootstrap:
 bootstrap-embedded:
 	@scripts/bootstrap --no-rabbitmq
 
-# What tests need besides: an sshd, tools for networks, and a second version of RabbitMQ.
+# What tests need besides: an sshd, tools for networks, and two versions of RabbitMQ.
 bootstrap-tests:
 	@scripts/bootstrap --tests
+	@test -d /usr/lib/rabbitmq/lib/rabbitmq_server-3.10.8 || scripts/rabbitmq 3.10.8
 	@scripts/rabbitmq 4.0.5

@@ -1,21 +1,22 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-let strict: [SwiftSetting] = [
-  .treatAllWarnings(as: .error),
-  .enableUpcomingFeature("ExistentialAny"),
-  .enableUpcomingFeature("MemberImportVisibility"),
-  .enableUpcomingFeature("InternalImportsByDefault"),
-  .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
-]
+/// Set by .ci/run. Elsewhere, a warning from a newer compiler or header must not stop the build.
+let isCI = Context.environment["STOAT_CI"] != nil
+let warnings: [SwiftSetting] = isCI ? [.treatAllWarnings(as: .error)] : []
+
+let strict: [SwiftSetting] =
+  warnings + [
+    .enableUpcomingFeature("ExistentialAny"),
+    .enableUpcomingFeature("MemberImportVisibility"),
+    .enableUpcomingFeature("InternalImportsByDefault"),
+    .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
+  ]
 
 /// A program that is linked statically cannot have a sanitizer; see scripts/soak/sanitizers.
 let isSanitized = Context.environment["STOAT_SANITIZED"] != nil
 /// Set by the Makefile: the program starts faster with the Swift runtime linked in.
 let hasStaticRuntime = Context.environment["STOAT_STATIC_RUNTIME"] != nil
-/// Set by `make check`: a debug build, because only that recompiles single files, but with the same
-/// modules optimised as in a release build, because tests depend on their speed.
-let isIncremental = Context.environment["STOAT_INCREMENTAL"] != nil
 
 let argumentParser = Target.Dependency.product(
   name: "ArgumentParser", package: "swift-argument-parser")
@@ -49,8 +50,7 @@ enum Tier {
 func name(of path: String) -> String { String(path.split(separator: "/").last ?? "") }
 
 func optimization(_ optimized: Bool) -> [SwiftSetting] {
-  if !optimized { return [.unsafeFlags(["-Onone"])] }
-  return isIncremental ? [.unsafeFlags(["-O"])] : []
+  optimized ? [] : [.unsafeFlags(["-Onone"])]
 }
 
 /// Optimisation takes four fifths of a module's build time. A module that only waits, reads small
@@ -68,11 +68,14 @@ func module(
 /// own loops would take longer than that saves, and then for size, which compiles faster.
 func tests(
   _: Tier, _ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = [],
-  optimized: Bool = false
+  optimized: Bool = false, evenInDebug: Bool = false
 ) -> Target {
   .testTarget(
     name: name(of: path), dependencies: dependencies, path: path, exclude: exclude,
-    swiftSettings: strict + [.unsafeFlags([optimized ? "-Osize" : "-Onone"])])
+    swiftSettings: strict + [
+      .unsafeFlags(
+        [optimized ? "-Osize" : "-Onone"], evenInDebug ? nil : .when(configuration: .release))
+    ])
 }
 
 /// ArgumentParser imports FoundationEssentials, whose archive needs the two libraries. Exported
@@ -89,7 +92,7 @@ enum ExamplePart { case library, program, tests }
 func example(
   _ part: ExamplePart, _ path: String, _ dependencies: [Target.Dependency], optimized: Bool = true
 ) -> Target {
-  let swiftSettings: [SwiftSetting] = [.treatAllWarnings(as: .error)] + optimization(optimized)
+  let swiftSettings: [SwiftSetting] = warnings + optimization(optimized)
   switch part {
   case .library:
     return .target(
@@ -185,7 +188,7 @@ let targets: [Target] = [
     [
       "Environment", "Encodings", "Patterns", "CanonicalJSON", "YAMLDocuments", "Operations",
       "Features", "Harness",
-    ]),
+    ], optimized: false),
   module(
     .pure, "Sources/Core/Scenarios",
     ["Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"], optimized: false),
@@ -462,10 +465,13 @@ let targets: [Target] = [
     ["PromptDeliveryKit", "StoatKit"], optimized: false),
   example(.library, "Tests/Fixtures/135d704f/KitClient", ["StoatKit"], optimized: false),
   example(.library, "Tests/Fixtures/8cb222e7/KitAdditions", ["StoatKit"], optimized: false),
+  example(.library, "Tests/Fixtures/14fbb79a/KitGuarantees", ["StoatKit"], optimized: false),
   example(
-    .tests, "Tests/App/StoatKitTests", ["KitClient", "KitAdditions", "StoatKit"], optimized: false),
+    .tests, "Tests/App/StoatKitTests", ["KitClient", "KitAdditions", "KitGuarantees", "StoatKit"],
+    optimized: false),
 
   // Test support
+  module(.shell, "Tests/Support/TestNeeds", optimized: false),
   module(
     .shell, "Tests/Support/TestSupport",
     [
@@ -504,36 +510,39 @@ let targets: [Target] = [
   // Tests
   tests(.unit, "Tests/Base/EnvironmentTests", ["Environment"]),
   tests(.unit, "Tests/Base/DigestsTests", ["Digests"]),
-  tests(.unit, "Tests/Base/CanonicalJSONTests", ["CanonicalJSON"]),
+  tests(.unit, "Tests/Base/CanonicalJSONTests", ["CanonicalJSON", "TestNeeds"]),
   tests(.unit, "Tests/Core/FeaturesTests", ["Operations", "Features"]),
   tests(
     .unit, "Tests/Core/HistoryFormatsTests",
     [
       "Environment", "Digests", "CanonicalJSON", "Operations", "HistoryFormats", "TestSupport",
-      "MemoryHistories",
+      "MemoryHistories", "TestNeeds",
     ],
     exclude: ["FirstFormat"]),
   tests(
     .unit, "Tests/Core/HarnessTests",
-    ["Environment", "CanonicalJSON", "Operations", "Harness", "ClientLogic", "Coverage"]),
+    [
+      "Environment", "CanonicalJSON", "Operations", "Harness", "ClientLogic", "Coverage",
+      "TestNeeds",
+    ]),
   tests(
     .unit, "Tests/Core/ConfigurationsTests",
     [
       "Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Features", "Harness",
-      "Configurations",
+      "Configurations", "TestNeeds",
     ]),
   tests(
     .unit, "Tests/Core/ScenariosTests",
     [
       "Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness", "Scenarios",
-      "Workloads", "TestSupport",
+      "Workloads", "TestSupport", "TestNeeds",
     ]),
   tests(
     .unit, "Tests/Core/RunningTests",
     [
       "Environment", "Locks", "Operations", "HistoryFormats", "Harness", "ClientLogic",
       "SystemControl", "Scenarios", "Running", "Workloads", "Simulator", "Judging", "Planning",
-      "VirtualWorld",
+      "VirtualWorld", "TestNeeds",
     ]),
   tests(.unit, "Tests/WorkloadsTests", ["Environment", "Operations", "Harness", "Workloads"]),
   tests(
@@ -541,67 +550,71 @@ let targets: [Target] = [
     [
       "Environment", "Operations", "HistoryFormats", "Harness", "SystemControl", "Running",
       "Checkers", "Linearizability", "Scans", "Judging", "Stories", "MemoryHistories", "Mutations",
-      "CheckerModels",
+      "CheckerModels", "TestNeeds",
     ], exclude: ["Cases", "Truth"]),
-  tests(.unit, "Tests/Protocol/AMQPTests", ["CRabbitMQ", "Environment", "AMQP"]),
+  tests(.unit, "Tests/Protocol/AMQPTests", ["CRabbitMQ", "Environment", "AMQP", "TestNeeds"]),
   tests(
-    .unit, "Tests/Protocol/AMQPServerTests", ["Environment", "AMQP", "AMQPServer"]),
+    .unit, "Tests/Protocol/AMQPServerTests", ["Environment", "AMQP", "AMQPServer", "TestNeeds"]),
   tests(
     .unit, "Tests/Protocol/SessionsTests",
     ["Environment", "Operations", "Harness", "ClientLogic", "SystemControl", "AMQP", "Sessions"]),
   tests(
     .process, "Tests/Cluster/HostsTests",
-    ["Environment", "Hosts", "Sockets", "Relays", "Agent", "TestSupport"]),
+    ["Environment", "Hosts", "Sockets", "Relays", "Agent", "TestSupport", "TestNeeds"]),
   tests(
     .process, "Tests/Cluster/RelaysTests",
-    ["CLinux", "Environment", "Locks", "Hosts", "Sockets", "Relays"]),
+    ["CLinux", "Environment", "Locks", "Hosts", "Sockets", "Relays", "TestNeeds"]),
   tests(
     .unit, "Tests/Cluster/RecordingProxyTests",
     [
       "Environment", "Locks", "Operations", "Harness", "Applications", "AMQP", "RecordingProxy",
-      "Judging", "Planning",
+      "Judging", "Planning", "TestNeeds",
     ]),
   tests(
     .process, "Tests/Cluster/FaultyDiskTests",
-    ["CLinux", "Environment", "Hosts", "DiskControl", "TestSupport"]),
+    ["CLinux", "Environment", "Hosts", "DiskControl", "TestSupport", "TestNeeds"]),
   tests(
     .process, "Tests/Cluster/AgentTests",
-    ["Environment", "Locks", "Hosts", "Agent", "TestSupport"]),
+    ["Environment", "Locks", "Hosts", "Agent", "TestSupport", "TestNeeds"]),
   tests(
-    .process, "Tests/Cluster/SSHTests", ["Environment", "Locks", "Hosts", "SSH", "TestSupport"]),
+    .process, "Tests/Cluster/SSHTests",
+    ["Environment", "Locks", "Hosts", "SSH", "TestSupport", "TestNeeds"]),
   tests(
     .process, "Tests/Cluster/RemoteHostsTests",
     [
       "Environment", "CanonicalJSON", "YAMLDocuments", "Hosts", "Agent", "SSH", "RemoteHosts",
-      "TestSupport",
+      "TestSupport", "TestNeeds",
     ]),
   tests(
     .process, "Tests/Cluster/SystemsTests",
     [
       "Environment", "Locks", "Operations", "Harness", "SystemControl", "Coverage",
       "Configurations", "Hosts", "Sockets", "Relays", "LogScans", "Systems", "TestSupport",
+      "TestNeeds",
     ]),
   tests(
     .rabbitMQ, "Tests/Cluster/ClientsTests",
     [
       "CRabbitMQ", "Environment", "Locks", "Operations", "Harness", "ClientLogic", "SystemControl",
-      "AMQP", "Sessions", "Systems", "Clients", "TestClusters", nioCore, nioPosix,
+      "AMQP", "Sessions", "Systems", "Clients", "TestClusters", "TestNeeds", nioCore, nioPosix,
     ]),
-  tests(.unit, "Tests/Embedded/RaftTests", ["Environment", "Raft", "RaftModels"]),
-  tests(.unit, "Tests/Embedded/MirroringTests", ["Environment", "Mirroring"]),
+  tests(.unit, "Tests/Embedded/RaftTests", ["Environment", "Raft", "RaftModels", "TestNeeds"]),
+  tests(.unit, "Tests/Embedded/MirroringTests", ["Environment", "Mirroring", "TestNeeds"]),
   tests(
-    .unit, "Tests/Embedded/BrokerTests", ["Environment", "AMQP", "AMQPServer", "Broker"]),
+    .unit, "Tests/Embedded/BrokerTests",
+    ["Environment", "AMQP", "AMQPServer", "Broker", "TestNeeds"]),
   tests(
     .process, "Tests/Embedded/BrokerServerTests",
     [
       "Environment", "CanonicalJSON", "AMQP", "Hosts", "Sockets", "Broker", "BrokerServer",
-      "TestSupport",
+      "TestSupport", "TestNeeds",
     ]),
   tests(
     .process, "Tests/Embedded/EmbeddedClusterTests",
     [
       "Environment", "Operations", "Harness", "SystemControl", "AMQP", "Hosts", "Sockets",
       "Systems", "Broker", "BrokerAdapter", "BrokerControl", "EmbeddedCluster", "TestSupport",
+      "TestNeeds",
     ]),
   tests(
     .unit, "Tests/Embedded/SimulatorTests",
@@ -609,20 +622,20 @@ let targets: [Target] = [
       "CTraps", "Environment", "Locks", "Operations", "Harness", "SystemControl", "Coverage",
       "Scenarios", "Running", "Workloads", "AMQP", "Raft", "Broker", "BrokerAdapter", "Simulator",
       "Judging", "Report", "Program", "Planning", "RunFiles", "Execution", "Evidence",
-      "TestSupport",
+      "TestSupport", "TestNeeds",
     ]),
   tests(
     .unit, "Tests/Analysis/StoreTests",
-    ["Environment", "Locks", "Operations", "HistoryFormats", "Hosts", "Store"]),
+    ["Environment", "Locks", "Operations", "HistoryFormats", "Hosts", "Store", "TestNeeds"]),
   tests(
     .unit, "Tests/Analysis/LinearizabilityTests",
-    ["Environment", "Locks", "HistoryFormats", "Linearizability"], optimized: true),
+    ["Environment", "Locks", "HistoryFormats", "Linearizability", "TestNeeds"], optimized: true),
   tests(
     .unit, "Tests/Analysis/ReportTests",
     [
       "CZlib", "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness",
       "SystemControl", "Applications", "Checkers", "Linearizability", "Scans", "Judging", "Report",
-      "TestSupport", "Stories",
+      "TestSupport", "Stories", "TestNeeds",
     ]),
   tests(
     .unit, "Tests/App/PipelineTests",
@@ -631,27 +644,27 @@ let targets: [Target] = [
       "HistoryFormats", "Harness", "SystemControl", "Scenarios", "Workloads", "Checkers", "Hosts",
       "RemoteHosts", "Systems", "Clients", "Store", "Linearizability", "Judging", "Report",
       "Capabilities", "Program", "Installation", "Planning", "RunFiles", "Execution", "Evidence",
-      "Series", "TestSupport", "MemoryHistories",
+      "Series", "TestSupport", "MemoryHistories", "TestNeeds",
     ]),
   tests(
     .unit, "Tests/App/ExplorationTests",
     [
       "Environment", "CanonicalJSON", "Operations", "Features", "Harness", "Coverage", "Scenarios",
       "Workloads", "Hosts", "Judging", "Report", "Capabilities", "Program", "Planning", "Evidence",
-      "Generation", "Execution", "Exploration", "TestSupport",
+      "Generation", "Execution", "Exploration", "TestSupport", "TestNeeds",
     ]),
   tests(
     .unit, "Tests/App/BugReportsTests",
     [
       "Environment", "Operations", "Harness", "SystemControl", "Scenarios", "Sessions", "Planning",
-      "BugReports",
+      "BugReports", "TestNeeds",
     ]),
   tests(
     .unit, "Tests/App/Migration/RehearsalTests",
     [
       "Environment", "CanonicalJSON", "Features", "Harness", "Configurations",
       "RecordingProxy", "Report", "Program", "Requests", "Procedures", "Rehearsal", "TestSupport",
-      "Evidence", "Applications", "Store", "AMQP",
+      "Evidence", "Applications", "Store", "AMQP", "TestNeeds",
     ]),
   tests(
     .unit, "Tests/App/OracleTests",
@@ -659,13 +672,14 @@ let targets: [Target] = [
       "Environment", "Operations", "Harness", "ClientLogic", "Scenarios", "Running", "Workloads",
       "AMQP", "AMQPServer", "Hosts", "Raft", "Mirroring", "Broker", "Simulator", "Scans", "Judging",
       "Capabilities", "Planning", "Execution", "Generation", "Store", "RunFiles", "TestSupport",
+      "TestNeeds",
     ], optimized: true),
   tests(
     .unit, "Tests/App/NightlyTests",
     [
       "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "SystemControl",
       "Scenarios", "Hosts", "Systems", "Store", "Judging", "Report", "Program", "Planning",
-      "Execution", "Evidence", "Exploration", "Nightly", "TestSupport", nioHTTP1,
+      "Execution", "Evidence", "Exploration", "Nightly", "TestSupport", "TestNeeds", nioHTTP1,
     ]),
   tests(
     .process, "Tests/App/ClusterTests",
@@ -673,14 +687,14 @@ let targets: [Target] = [
       "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness",
       "SystemControl", "Scenarios", "AMQP", "Hosts", "Sockets", "SSH", "Systems", "Management",
       "EmbeddedCluster", "Store", "Judging", "Program", "Planning", "Healing", "Execution",
-      "Evidence", "Series", "TestSupport",
+      "Evidence", "Series", "TestSupport", "TestNeeds",
     ]),
   tests(
     .rabbitMQ, "Tests/App/LiarTests",
     [
       "Environment", "CanonicalJSON", "Operations", "Harness", "SystemControl", "Scenarios",
       "Workloads", "Hosts", "Systems", "EmbeddedCluster", "Store", "Judging", "Planning",
-      "Execution", "TestSupport", "TestClusters", "Liar",
+      "Execution", "TestSupport", "TestClusters", "Liar", "TestNeeds",
     ]),
   tests(
     .process, "Tests/App/CommandLineTests",
@@ -688,20 +702,21 @@ let targets: [Target] = [
       "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Configurations",
       "Scenarios", "AMQPServer", "Hosts", "Systems", "Raft", "Broker", "Simulator", "Store",
       "Judging", "Program", "Planning", "RunFiles", "Healing", "Execution", "Evidence", "Nightly",
-      "TestSupport",
+      "TestSupport", "TestNeeds",
     ], exclude: ["PublicCases", "Runs", "Verdicts"]),
   tests(
     .process, "Tests/App/StoatCLITests",
     [
       "CanonicalJSON", "YAMLDocuments", "Operations", "Harness", "Hosts", "Program", "Planning",
-      "Execution", "Requests", "Nightly", "StoatCLI", "TestSupport", argumentParser,
+      "Execution", "Requests", "Nightly", "StoatCLI", "TestSupport", "TestNeeds", argumentParser,
     ]),
   tests(
     .rabbitMQ, "Tests/RabbitMQTests",
     [
       "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness",
       "SystemControl", "Running", "Workloads", "Hosts", "Sockets", "Systems", "Store", "Judging",
-      "Program", "Planning", "Execution", "TestSupport", "TestClusters", nioCore, nioPosix,
+      "Program", "Planning", "Execution", "TestSupport", "TestClusters", "TestNeeds", nioCore,
+      nioPosix,
     ]),
   tests(
     .unit, "Tests/TutorialTests",
@@ -709,8 +724,13 @@ let targets: [Target] = [
       "Environment", "Operations", "Harness", "Scenarios", "Workloads", "Checkers", "Judging",
       "Planning", "Stories", "VirtualWorld",
     ]),
-  tests(.unit, "Tests/TidyTests", optimized: true),
+  // Without optimisation, scanning the checkout takes minutes.
+  tests(.unit, "Tests/TidyTests", optimized: true, evenInDebug: true),
 ]
+
+for target in targets where isCI && target.type == .regular && target.swiftSettings == nil {
+  target.cSettings = [.treatAllWarnings(as: .error)]
+}
 
 let selected = selection(of: targets)
 

@@ -4,12 +4,13 @@ import Harness
 import HistoryFormats
 import MemoryHistories
 import Operations
+import TestNeeds
 import Testing
 
 @testable import CheckerModels
 
 /// No copy of a history is ever accused of what the original is not.
-@Suite struct CopiedHistoryTests {
+@Suite(.needs(.time)) struct CopiedHistoryTests {
   private static let criteria = Criteria(minimumConfirmed: 0, unavailabilityBound: .milliseconds(8))
 
   private func violated(_ report: CheckerReport, of queue: QueueID) -> Set<Guarantee> {

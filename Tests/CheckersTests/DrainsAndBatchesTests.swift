@@ -3,6 +3,7 @@ import Harness
 import HistoryFormats
 import MemoryHistories
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Judging
@@ -123,7 +124,9 @@ import Testing
     #expect(throws: JepsenError.self) { try imported(lines) }
   }
 
-  @Test(arguments: [false, true]) func randomHistoriesAreJudgedSoundly(isLosing: Bool) throws {
+  @Test(.needs(.time), arguments: [false, true]) func randomHistoriesAreJudgedSoundly(
+    isLosing: Bool
+  ) throws {
     var conclusive = 0
     for seed in 0..<600 as Range<UInt64> {
       let queue = BatchedQueue(seed: seed, isLosing: isLosing)

@@ -4,6 +4,7 @@ import Harness
 @testable import Judging
 @testable import Stories
 import Operations
+import TestNeeds
 import Testing
 
 @Suite struct GuaranteeMatrixTests {
@@ -180,7 +181,7 @@ import Testing
       faultsProved: fault == nil ? [] : [true, isProved], findings: findings)
   }
 
-  @Test func aNaiveCountAgrees() throws {
+  @Test(.needs(.time)) func aNaiveCountAgrees() throws {
     for seed in 0..<500 as Range<UInt64> {
       var draws = SeededGenerator(seed: seed, stream: 0x3A7)
       let entries = (0..<draws.index(of: 40)).map { randomEntry(&draws, number: $0) }

@@ -4,6 +4,7 @@ import Harness
 @testable import Judging
 @testable import Stories
 import Operations
+import TestNeeds
 import Testing
 
 /// How long nothing was confirmed that was kept, and how many messages waited for a consumer.
@@ -70,7 +71,7 @@ import Testing
   }
 
   /// The figure is that of the same history without the confirms of what is gone.
-  @Test(arguments: [(150 as UInt64, 40), (2, 6_000)])
+  @Test(.needs(.time), arguments: [(150 as UInt64, 40), (2, 6_000)])
   func itIsAsIfTheyHadNotBeenConfirmed(seeds: UInt64, publishes: Int) {
     var differences = 0
     for seed in 0..<seeds {

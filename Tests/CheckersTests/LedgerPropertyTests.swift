@@ -5,11 +5,12 @@ import Harness
 @testable import Judging
 @testable import Stories
 import Operations
+import TestNeeds
 import Testing
 
 @testable import CheckerModels
 
-@Suite struct LedgerPropertyTests {
+@Suite(.needs(.time)) struct LedgerPropertyTests {
   /// How many parts of 25,000 histories run; `STOAT_LEDGER_PARTS` sets it.
   static let parts =
     ProcessInfo.processInfo.environment["STOAT_LEDGER_PARTS"].flatMap(UInt64.init) ?? 1

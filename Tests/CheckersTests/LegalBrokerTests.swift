@@ -4,6 +4,7 @@ import Harness
 @testable import Judging
 @testable import Stories
 import Operations
+import TestNeeds
 import Testing
 
 @testable import CheckerModels
@@ -16,7 +17,9 @@ import Testing
   /// Of which the sessions that die leave doubts.
   private static let maybe: [Guarantee] = [.flaggedRedelivery, .exclusiveHold]
 
-  @Test(arguments: 0..<LedgerPropertyTests.parts) func isNeverAccused(part: UInt64) throws {
+  @Test(.needs(.time), arguments: 0..<LedgerPropertyTests.parts) func isNeverAccused(part: UInt64)
+    throws
+  {
     var repeats = 0
     var ambiguous = 0
     var possible = 0
@@ -52,7 +55,7 @@ import Testing
   }
 
   /// Without any loss of a session every delivery is the first one or was requeued.
-  @Test func aCalmBrokerHasNoAnomaliesAtAll() throws {
+  @Test(.needs(.time)) func aCalmBrokerHasNoAnomaliesAtAll() throws {
     for seed in Sample.seeds(0..<3000) {
       let history = LegalBroker.make(seed: seed, isCalm: true)
       let totals = try #require(
@@ -180,7 +183,7 @@ import Testing
   }
 
   /// Sends the first message that was acked once more, after the proof, to a new session.
-  @Test(arguments: [true, false]) func aResurrectionIsFound(isCalm: Bool) throws {
+  @Test(.needs(.time), arguments: [true, false]) func aResurrectionIsFound(isCalm: Bool) throws {
     try expect(.noResurrection, isCalm: isCalm) { events in
       guard let message = firstAcked(events), let end = events.last?.at else { return false }
       let session = SessionID(1000)
@@ -249,7 +252,9 @@ import Testing
   }
 
   /// Takes the first settlement away of a consumer that is full again at once.
-  @Test(arguments: [true, false]) func aDeliveryBeyondThePrefetchIsFound(isCalm: Bool) throws {
+  @Test(.needs(.time), arguments: [true, false]) func aDeliveryBeyondThePrefetchIsFound(
+    isCalm: Bool
+  ) throws {
     try expect(.prefetch, isCalm: isCalm) { events in
       for place in events.indices {
         guard case .settled(let settlement) = events[place].event else { continue }

@@ -4,12 +4,13 @@ import Harness
 @testable import Judging
 @testable import Stories
 import Operations
+import TestNeeds
 import Testing
 
 @testable import CheckerModels
 
 /// A broker that keeps its dead letters is never accused, and one that drops some is found out.
-@Suite struct LegalLettersTests {
+@Suite(.needs(.time)) struct LegalLettersTests {
   @Test(arguments: [true, false]) func keptLettersAreNeverAccused(isCalm: Bool) throws {
     var held = 0
     var again = 0

@@ -4,6 +4,7 @@ import Harness
 @testable import Judging
 @testable import Stories
 import Operations
+import TestNeeds
 import Testing
 
 @testable import CheckerModels
@@ -150,7 +151,7 @@ import Testing
     #expect(failure(header: header) { _ in } == "the header lists client 1 twice")
   }
 
-  @Test func theHighestSequenceIsAMessageLikeAnyOther() throws {
+  @Test(.needs(.time)) func theHighestSequenceIsAMessageLikeAnyOther() throws {
     var story = Story()
     let message = MessageID(client: ClientID(0), sequence: .max)
     let operation = story.begin(.publish(message), client: 0, session: 0)
@@ -161,7 +162,7 @@ import Testing
   }
 
   /// Every history with a few events taken out, doubled or swapped is read to its end.
-  @Test func mutilatedHistoriesAreSurvived() {
+  @Test(.needs(.time)) func mutilatedHistoriesAreSurvived() {
     var draws = SeededGenerator(seed: 0xBAD)
     var failures = 0
     for seed in Sample.seeds(0..<5000) {

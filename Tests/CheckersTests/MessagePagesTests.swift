@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Checkers
@@ -34,7 +35,7 @@ import Testing
     #expect(table.message(of: some.value) == some.key && table.message(of: 50_000) == nil)
   }
 
-  @Test func numbersFarApartAreRefusedAndLeaveNothingBehind() throws {
+  @Test(.needs(.time)) func numbersFarApartAreRefusedAndLeaveNothingBehind() throws {
     var store = MessageStore(clientBound: 4, hops: 0)
     var state = MessageState()
     state.operation = 1
@@ -47,7 +48,7 @@ import Testing
     #expect(throws: CheckerFailure.self) { try store.add(message(4, 0), state) }
   }
 
-  @Test func fewMessagesGetFewPages() throws {
+  @Test(.needs(.time)) func fewMessagesGetFewPages() throws {
     var table = ValueTable()
     let error = #expect(throws: CheckerFailure.self) {
       for page in 0..<UInt32(1 << 17) { try table.add(message(0, page << 7), Int32(page)) }

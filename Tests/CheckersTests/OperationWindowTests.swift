@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Checkers
@@ -23,7 +24,7 @@ import Testing
   }
 
   /// A dictionary must agree, with gaps of all widths and ends in any order.
-  @Test func itDoesWhatADictionaryDoes() throws {
+  @Test(.needs(.time)) func itDoesWhatADictionaryDoes() throws {
     var draws = SeededGenerator(seed: 0x57A6)
     for _ in Sample.seeds(0..<200) {
       var window = OperationWindow<Int>()

@@ -4,6 +4,7 @@ import Harness
 @testable import Judging
 @testable import Stories
 import Operations
+import TestNeeds
 import Testing
 
 @testable import CheckerModels
@@ -235,7 +236,9 @@ import Testing
     #expect(report.judgement(.prefetch) != .violated)
   }
 
-  @Test(arguments: 0..<2 as Range<UInt64>) func theNaiveCountAgrees(part: UInt64) throws {
+  @Test(.needs(.time), arguments: 0..<2 as Range<UInt64>) func theNaiveCountAgrees(part: UInt64)
+    throws
+  {
     var violations = 0
     for seed in Sample.seeds((part * 1000)..<((part + 1) * 1000)) {
       let history = RandomHistory.make(seed: seed, steps: 150)

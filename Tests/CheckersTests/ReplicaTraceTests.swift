@@ -4,6 +4,7 @@ import Harness
 import Judging
 import Operations
 @testable import Stories
+import TestNeeds
 import Testing
 
 /// Writes the trace of a node that has one replica of the queue `quorum`.
@@ -74,7 +75,9 @@ private struct Trace {
 
   /// Followers are killed, recover from snapshots and skip entries by installing one. The last
   /// boot of one of them may have a bug, after which its states stay different.
-  @Test(arguments: 1...120 as ClosedRange<UInt64>) func itFindsWhatWasPlanted(seed: UInt64) throws {
+  @Test(.needs(.time), arguments: 1...120 as ClosedRange<UInt64>) func itFindsWhatWasPlanted(
+    seed: UInt64
+  ) throws {
     var random = SeededGenerator(seed: seed)
     func draw(_ range: ClosedRange<Int>) -> Int {
       range.lowerBound + Int(random.draw(below: UInt64(range.count)))

@@ -1,6 +1,7 @@
 import Checkers
 import Environment
 @testable import Judging
+import TestNeeds
 import Testing
 
 @Suite struct StatisticsTests {
@@ -52,7 +53,7 @@ import Testing
     #expect(ExactBinomial.lowerBound(events: 0, runs: 40) == 0)
   }
 
-  @Test func hugeCountsNeitherOverflowNorVanish() {
+  @Test(.needs(.time)) func hugeCountsNeitherOverflowNorVanish() {
     let bound = ExactBinomial.upperBound(events: 0, runs: 1_000_000)
     #expect(isClose(bound, 2.995727786353e-6, within: 1e-12))
     let half = ExactBinomial.interval(events: 500_000, runs: 1_000_000)

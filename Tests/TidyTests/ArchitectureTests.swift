@@ -35,6 +35,21 @@ struct ArchitectureTests {
     #expect(strays == ["Examples/PromptDelivery/Package.swift", "Package.swift"])
   }
 
+  @Test("Plain swift test starts no suite of the tiers process and rabbitMQ")
+  func suitesStateTheirTier() {
+    let needs = ["process": ".needs(.processes", "rabbitMQ": ".needs(.rabbitMQ"]
+    let files = Checkout.texts.filter { $0.isSwift && needs[$0.target?.tier ?? ""] != nil }
+    #expect(files.count > 100)
+    for file in files where file.text.contains("@Test") || file.text.contains("@Suite") {
+      let trait = needs[file.target?.tier ?? "", default: ""]
+      let attributes = file.lines.filter { $0.hasPrefix("@Suite") || $0.hasPrefix("@Test") }
+      let extendsSuite = file.lines.contains { $0.hasPrefix("extension ") && $0.contains("Tests") }
+      #expect(
+        attributes.allSatisfy { $0.contains(trait) } && (extendsSuite || !attributes.isEmpty),
+        "\(file.path): add @Suite(\(trait)))")
+    }
+  }
+
   /// That it runs where there is nothing else is tested in HostsTests.
   @Test("The program that is copied to hosts is linked statically and without Foundation")
   func nodeIsStatic() throws {

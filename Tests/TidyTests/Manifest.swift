@@ -15,6 +15,8 @@ struct Manifest: Sendable {
     let path: String
     var dependencies: [String] = []
     var products: [String] = []
+    /// Of a target that is declared with `tests`.
+    var tier: String?
   }
 
   /// The manifest of this checkout.
@@ -51,7 +53,7 @@ struct Manifest: Sendable {
       Target(
         name: target.name, kind: target.kind, path: target.path,
         dependencies: target.dependencies.filter(names.contains),
-        products: target.dependencies.filter { !names.contains($0) })
+        products: target.dependencies.filter { !names.contains($0) }, tier: target.tier)
     }
   }
 
@@ -114,7 +116,9 @@ struct Manifest: Sendable {
       }
     }
     guard let kind, let path, let folder = path.split(separator: "/").last else { return nil }
-    return Target(name: name ?? String(folder), kind: kind, path: path, dependencies: dependencies)
+    return Target(
+      name: name ?? String(folder), kind: kind, path: path, dependencies: dependencies,
+      tier: function == "tests" ? first : nil)
   }
 
   /// What stands in the string literals, in order; the manifest has only plain ones.

@@ -13,7 +13,7 @@ struct ManifestTests {
       .executableTarget(
         name: "a",
         dependencies: ["B", "C"], path: "Sources/App/A", swiftSettings: strict),
-      tests("Tests/CTests", ["C"], exclude: ["Cases"]),
+      tests(.unit, "Tests/CTests", ["C"], exclude: ["Cases"]),
       example(.library, "Examples/E/Sources/E", ["B"]),
       example(.tests, "Examples/E/Tests/ETests", ["E"]),
       .plugin(name: "P"),
@@ -30,7 +30,7 @@ struct ManifestTests {
       .init(name: "B", kind: .pure, path: "Sources/Base/B", dependencies: ["CB"]),
       .init(name: "C", kind: .procedure, path: "C", dependencies: ["B"], products: ["deque"]),
       .init(name: "a", kind: .shell, path: "Sources/App/A", dependencies: ["B", "C"]),
-      .init(name: "CTests", kind: .test, path: "Tests/CTests", dependencies: ["C"]),
+      .init(name: "CTests", kind: .test, path: "Tests/CTests", dependencies: ["C"], tier: "unit"),
       .init(name: "E", kind: .shell, path: "Examples/E/Sources/E", dependencies: ["B"]),
       .init(name: "ETests", kind: .test, path: "Examples/E/Tests/ETests", dependencies: ["E"]),
     ]

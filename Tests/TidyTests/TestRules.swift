@@ -19,7 +19,7 @@ extension Rule {
       .map { ($0.firstLine, "\($0.name) asserts nothing") }
   }
 
-  /// What is missing on a machine is installed there; a test is not switched off.
+  /// A test that cannot run everywhere says why with `.needs`; none is switched off.
   static let nothingSkipped = Rule(
     "No test is switched off",
     samples: [

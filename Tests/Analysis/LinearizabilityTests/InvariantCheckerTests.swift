@@ -1,3 +1,4 @@
+import TestNeeds
 import Testing
 
 @testable import Linearizability
@@ -169,7 +170,7 @@ import Testing
     return (Array(calls[..<4]), calls[4...].filter { $0.type == "ok" }, counts)
   }
 
-  @Test func counterAgreesWithEnumeratedSums() throws {
+  @Test(.needs(.time)) func counterAgreesWithEnumeratedSums() throws {
     for seed: Int64 in 0..<2000 {
       let (adds, reads, counts) = try random(.counter, seed: seed)
       let wrong = reads.count { read in
@@ -184,7 +185,7 @@ import Testing
     }
   }
 
-  @Test func setFullAgreesWithANaiveDefinition() throws {
+  @Test(.needs(.time)) func setFullAgreesWithANaiveDefinition() throws {
     for seed: Int64 in 0..<2000 {
       let (adds, reads, counts) = try random(.setFull, seed: seed)
       var expected = [0, 0, 0, 0]

@@ -1,4 +1,5 @@
 import Environment
+import TestNeeds
 import Testing
 
 @testable import Linearizability
@@ -44,7 +45,7 @@ import Testing
   }
 
   /// From the text to the verdict, against a search that shares no code with the model.
-  @Test func verdictsAgreeWithBruteForce() throws {
+  @Test(.needs(.time)) func verdictsAgreeWithBruteForce() throws {
     var (valid, invalid, hidden) = (0, 0, 0)
     for seed in 0..<UInt64(600) {
       let (lines, calls) = LockCall.history(seed: seed)

@@ -1,4 +1,5 @@
 import Environment
+import TestNeeds
 import Testing
 
 @testable import Linearizability
@@ -53,10 +54,13 @@ import Testing
     return EventOrder.inOrder(calls)
   }
 
-  @Test(arguments: [
-    ["a", "b", "ab", "c", "d", ""], ["\r", "\n", "x", "y"], ["e", "\u{301}", "\u{E9}", "x"],
-    ["K", "\u{212A}", "x"],
-  ]) func storesAgreeWithBruteForce(pieces: [String]) throws {
+  @Test(
+    .needs(.time),
+    arguments: [
+      ["a", "b", "ab", "c", "d", ""], ["\r", "\n", "x", "y"], ["e", "\u{301}", "\u{E9}", "x"],
+      ["K", "\u{212A}", "x"],
+    ]) func storesAgreeWithBruteForce(pieces: [String]) throws
+  {
     let model = KeyValueStore()
     var valid = 0
     for seed in 0..<(200 as UInt64) {

@@ -2,6 +2,7 @@ import Environment
 import Harness
 @testable import Judging
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Report
@@ -18,7 +19,7 @@ struct HTMLReportTests {
     return RunReport(result, traces: traces, files: SampleResult.files).html
   }
 
-  @Test func thePageIsWellFormedAndItsSectionsAreInOrder() throws {
+  @Test(.needs(.time)) func thePageIsWellFormedAndItsSectionsAreInOrder() throws {
     let document = try ParsedXML(Self.page)
     #expect(
       document.all("h2").map(\.text) == [
@@ -268,7 +269,7 @@ struct HostilePageTests {
     #expect(texts.filter { $0.text.contains(shown) }.count > 20)
   }
 
-  @Test func thePageStaysSmallWhateverTheLengthOfTheTexts() {
+  @Test(.needs(.time)) func thePageStaysSmallWhateverTheLengthOfTheTexts() {
     var result = Self.result
     let long = String(repeating: "<&>\"", count: 2_000)
     for event in 0..<RunTimeline.brokerEventLimit {
@@ -284,7 +285,7 @@ struct HostilePageTests {
 }
 
 struct LargeRunTests {
-  @Test func aRunOfAHundredThousandOperationsHasASmallPage() throws {
+  @Test(.needs(.time)) func aRunOfAHundredThousandOperationsHasASmallPage() throws {
     let history = SyntheticRun(publishes: 100_000).history
     #expect(history.events.count > 400_000)
     let (result, traces) = SyntheticRun.judge(history)

@@ -3,6 +3,7 @@ import Harness
 @testable import Judging
 import Operations
 @testable import Stories
+import TestNeeds
 import Testing
 
 @testable import Report
@@ -49,15 +50,18 @@ import Testing
     }
   }
 
-  @Test(arguments: [
-    ("mirrored:p99<210ms", 200, 0, true), ("mirrored:p99 < 100 ms", 200, 0, false),
-    ("mirrored:confirm-p50<105ms", 200, 0, true), ("mirrored:end-to-end-p50<105ms", 200, 0, false),
-    ("mirrored:end-to-end-max>=211ms", 200, 0, true), ("quorum:p50<1s", 200, 0, false),
-    // Too few samples, and too many publishes without a confirm: the timeouts and one nack.
-    ("mirrored:p99<1s", 99, 0, false), ("mirrored:p99.9<1s", 200, 0, false),
-    ("mirrored:p99<1s", 200, 1, true), ("mirrored:p99<1s", 200, 2, false),
-    ("mirrored:p99>100ms", 200, 3, true),
-  ])
+  @Test(
+    .needs(.time),
+    arguments: [
+      ("mirrored:p99<210ms", 200, 0, true), ("mirrored:p99 < 100 ms", 200, 0, false),
+      ("mirrored:confirm-p50<105ms", 200, 0, true),
+      ("mirrored:end-to-end-p50<105ms", 200, 0, false),
+      ("mirrored:end-to-end-max>=211ms", 200, 0, true), ("quorum:p50<1s", 200, 0, false),
+      // Too few samples, and too many publishes without a confirm: the timeouts and one nack.
+      ("mirrored:p99<1s", 99, 0, false), ("mirrored:p99.9<1s", 200, 0, false),
+      ("mirrored:p99<1s", 200, 1, true), ("mirrored:p99<1s", 200, 2, false),
+      ("mirrored:p99>100ms", 200, 3, true),
+    ])
   func aLimitIsMetOnlyWithEvidence(
     term: String, confirms: Int, timeouts: Int, isMet: Bool
   ) throws {

@@ -2,6 +2,7 @@ import Environment
 import Harness
 @testable import Judging
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Report
@@ -33,26 +34,28 @@ struct MarkdownReportTests {
     #expect(text.ranges(of: result.run.reproduce).count == 1)
   }
 
-  @Test(arguments: [
-    "| lost | 0 | 97 | 0 |", "| lost: never delivered | 0 | 97 | 0 |",
-    "| median-latency | – | 1.73 ms | – |",
-    "- No recovery after restart of classic: nothing was offered.",
-    "| longest outage, n2 | – | 4.98 s | – |", "| nacked | – | – | 7 |",
-    "| at-least-once | held | violated (97)\\* | held\\* | "
-      + "every confirmed message is delivered |",
-    "| verdict | no claim | invalid | valid |",
-    "    stoat compare --system rabbitmq --schedule losing --seed 1",
-    "- 16.3 s: message 3.211 \\| as above",
-    "| 0 | isolate n1 | leader of the mirrored queue | load + 5.0 s | 5.8 s | ✓ verified | "
-      + "4 of 4 links hold bytes back (61,440 bytes) |  |",
-    "| 2 | kill n1 | same as fault 0 | load + 22.0 s | 22.8 s | ✓ verified | "
-      + "process 4711 is gone |  |",
-    "- **net tick time**: 5 s", "- **kernel**: Linux 6.1 \\| x86\\_64",
-    "- **started**: 2025-01-31 09:05:00 UTC", "- **seed**: 1",
-    "- the recording loop was 180 ms late once (bound 500 ms)",
-    "- classic and quorum: exclusive-hold not tested, no message was delivered twice",
-    "- `runs/2025-01-31-losing-1/report.md`: this report with all its evidence",
-  ])
+  @Test(
+    .needs(.time),
+    arguments: [
+      "| lost | 0 | 97 | 0 |", "| lost: never delivered | 0 | 97 | 0 |",
+      "| median-latency | – | 1.73 ms | – |",
+      "- No recovery after restart of classic: nothing was offered.",
+      "| longest outage, n2 | – | 4.98 s | – |", "| nacked | – | – | 7 |",
+      "| at-least-once | held | violated (97)\\* | held\\* | "
+        + "every confirmed message is delivered |",
+      "| verdict | no claim | invalid | valid |",
+      "    stoat compare --system rabbitmq --schedule losing --seed 1",
+      "- 16.3 s: message 3.211 \\| as above",
+      "| 0 | isolate n1 | leader of the mirrored queue | load + 5.0 s | 5.8 s | ✓ verified | "
+        + "4 of 4 links hold bytes back (61,440 bytes) |  |",
+      "| 2 | kill n1 | same as fault 0 | load + 22.0 s | 22.8 s | ✓ verified | "
+        + "process 4711 is gone |  |",
+      "- **net tick time**: 5 s", "- **kernel**: Linux 6.1 \\| x86\\_64",
+      "- **started**: 2025-01-31 09:05:00 UTC", "- **seed**: 1",
+      "- the recording loop was 180 ms late once (bound 500 ms)",
+      "- classic and quorum: exclusive-hold not tested, no message was delivered twice",
+      "- `runs/2025-01-31-losing-1/report.md`: this report with all its evidence",
+    ])
   func aLineIsThere(line: String) {
     #expect(text.split(separator: "\n").contains { $0 == line })
   }

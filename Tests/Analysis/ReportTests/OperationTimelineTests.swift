@@ -5,6 +5,7 @@ import Foundation
 import Harness
 import Judging
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Report
@@ -81,7 +82,7 @@ struct OperationTimelineTests {
   }
 
   /// Every operation of a run of some thousands, against the events themselves.
-  @Test func thePageHasTheOperationsOfTheHistory() throws {
+  @Test(.needs(.time)) func thePageHasTheOperationsOfTheHistory() throws {
     let history = SyntheticRun(publishes: 3_000).history
     let result = SyntheticRun.judge(history).result
     var traces = RunTraces(

@@ -4,6 +4,7 @@ import Environment
 import Harness
 @testable import Judging
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Report
@@ -146,7 +147,7 @@ struct ResultsFileTests {
     #expect(error?.description == message)
   }
 
-  @Test func noTruncatedFileIsAccepted() {
+  @Test(.needs(.time)) func noTruncatedFileIsAccepted() {
     let bytes = Array(ResultsFile.text(CompareResult(run: SampleResult.control)).utf8)
     for length in stride(from: 0, to: bytes.count - 2, by: 7) {
       let text = String(decoding: bytes[..<length], as: UTF8.self)

@@ -1,6 +1,7 @@
 import Glibc
 import HistoryFormats
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Store
@@ -30,7 +31,7 @@ import Testing
     return try withExtendedLifetime(scratch) { try HistoryFile.open(path).readAll().history }
   }
 
-  @Test(arguments: ["", "\u{FEFF}"], [false, true])
+  @Test(.needs(.time), arguments: ["", "\u{FEFF}"], [false, true])
   func utf16IsRead(mark: String, isBigEndian: Bool) throws {
     for text in [Self.edn, Self.header(system: "none") + "\r\n"] {
       let expected = try history(Array((mark + text).utf8))
@@ -39,13 +40,15 @@ import Testing
     }
   }
 
-  @Test(arguments: [
-    ("", "is empty"), (" \r\n\t\n", "is empty"), ("\u{FEFF}\n", "is empty"),
-    ("[{\"stoat\":\"history\"},{\"at\":0}]", "JSON Lines"),
-    ("[\n  {\n    \"at\": 0,\n    \"event\": \"phase\"\n  }\n]", "JSON Lines"),
-    ("{\n  \"stoat\": \"history\"\n}\n", "JSON Lines"),
-    ("[{\"type\":\"invoke\"}]", "it has no \"process\""),
-  ])
+  @Test(
+    .needs(.time),
+    arguments: [
+      ("", "is empty"), (" \r\n\t\n", "is empty"), ("\u{FEFF}\n", "is empty"),
+      ("[{\"stoat\":\"history\"},{\"at\":0}]", "JSON Lines"),
+      ("[\n  {\n    \"at\": 0,\n    \"event\": \"phase\"\n  }\n]", "JSON Lines"),
+      ("{\n  \"stoat\": \"history\"\n}\n", "JSON Lines"),
+      ("[{\"type\":\"invoke\"}]", "it has no \"process\""),
+    ])
   func refusalsSayWhatIsWrong(text: String, advice: String) {
     let error = #expect(throws: StoreError.self) { try history(Array(text.utf8)) }
     #expect(error?.description.contains(advice) == true, "\(String(describing: error))")
@@ -57,10 +60,12 @@ import Testing
     #expect(found.header.clients.count == 1)
   }
 
-  @Test(arguments: [
-    (" Jepsen  NO-TIMES ", "jepsen no-times"), ("RabbitMQ\\t4.1.0-RC1", "rabbitmq 4.1.0-RC1"),
-    ("Other  Broker", "Other  Broker"),
-  ])
+  @Test(
+    .needs(.time),
+    arguments: [
+      (" Jepsen  NO-TIMES ", "jepsen no-times"), ("RabbitMQ\\t4.1.0-RC1", "rabbitmq 4.1.0-RC1"),
+      ("Other  Broker", "Other  Broker"),
+    ])
   func knownSystemLabelsAreNormalized(written: String, system: String) throws {
     let found = try history(Array(Self.header(system: written).utf8))
     #expect(found.header.system == system)

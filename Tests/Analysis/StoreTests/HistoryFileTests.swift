@@ -1,6 +1,7 @@
 import Glibc
 import HistoryFormats
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Store
@@ -23,7 +24,7 @@ import Testing
     }
   }
 
-  @Test func linesGoOutAndComeBackIn() throws {
+  @Test(.needs(.time)) func linesGoOutAndComeBackIn() throws {
     let scratch = try Scratch()
     let binary = scratch.file("history.stoat")
     let lines = scratch.file("history.jsonl")

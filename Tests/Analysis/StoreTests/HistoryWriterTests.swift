@@ -2,12 +2,13 @@ import Environment
 import Glibc
 import HistoryFormats
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Store
 
 @Suite struct HistoryWriterTests {
-  @Test(arguments: [100, 4_096, 256 << 10])
+  @Test(.needs(.time), arguments: [100, 4_096, 256 << 10])
   func whatWasRecordedComesBack(blockBytes: Int) throws {
     let scratch = try Scratch()
     let path = scratch.file("history.stoat")
@@ -47,7 +48,7 @@ import Testing
   }
 
   /// What a killed controller leaves in the page cache is what a reader finds at that moment.
-  @Test func theFileIsReadableAtEveryMoment() throws {
+  @Test(.needs(.time)) func theFileIsReadableAtEveryMoment() throws {
     let scratch = try Scratch()
     let path = scratch.file("history.stoat")
     let writer = try HistoryWriter(

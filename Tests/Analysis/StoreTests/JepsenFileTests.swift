@@ -1,5 +1,6 @@
 import HistoryFormats
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Store
@@ -10,7 +11,7 @@ import Testing
     {:process 0 :type :ok :f :enqueue :value 1}
     """
 
-  @Test func jepsenHistoriesAreOpenedLikeOthers() throws {
+  @Test(.needs(.time)) func jepsenHistoriesAreOpenedLikeOthers() throws {
     let scratch = try Scratch()
     let path = scratch.file("history.edn")
     // More than one chunk.
@@ -45,12 +46,14 @@ import Testing
     }
   }
 
-  @Test(arguments: [
-    ("{:process 0 :type :ook}", "line 1: column 19: :type is not"),
-    ("\n{:process 0 :type :ok :f :read}", "line 2: process 0 completes :read with :ok"),
-    ("\n{:process 0 :type :invoke :f :read}", "line 2: :read is not a queue operation"),
-    ("[", "line 1: the file ends inside the collection of its operations"),
-  ])
+  @Test(
+    .needs(.time),
+    arguments: [
+      ("{:process 0 :type :ook}", "line 1: column 19: :type is not"),
+      ("\n{:process 0 :type :ok :f :read}", "line 2: process 0 completes :read with :ok"),
+      ("\n{:process 0 :type :invoke :f :read}", "line 2: :read is not a queue operation"),
+      ("[", "line 1: the file ends inside the collection of its operations"),
+    ])
   func mistakesAreReportedWithFileAndLine(text: String, problem: String) throws {
     let scratch = try Scratch()
     let path = scratch.file("bad.edn")

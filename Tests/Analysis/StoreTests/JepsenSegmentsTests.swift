@@ -1,5 +1,6 @@
 import HistoryFormats
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Store
@@ -39,7 +40,7 @@ import Testing
     }
   }
 
-  @Test func segmentsGiveWhatTheWholeGives() throws {
+  @Test(.needs(.time)) func segmentsGiveWhatTheWholeGives() throws {
     let scratch = try Scratch()
     let path = scratch.file("halves.edn")
     var histories = 0

@@ -1,5 +1,6 @@
 import HistoryFormats
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Store
@@ -90,7 +91,8 @@ import Testing
   }
 
   /// The reading thread is let go, whether it waits for room, is about to or has ended.
-  @Test(arguments: [1, 2, 9, 10, 40]) func whoHasEnoughStopsTheReading(batches: Int) {
+  @Test(.needs(.time), arguments: [1, 2, 9, 10, 40]) func whoHasEnoughStopsTheReading(batches: Int)
+  {
     for _ in 0..<20 {
       var seen = 0
       #expect(throws: Enough.self) {

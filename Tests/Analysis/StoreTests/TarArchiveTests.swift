@@ -1,4 +1,5 @@
 import Hosts
+import TestNeeds
 import Testing
 
 @testable import Store
@@ -99,9 +100,11 @@ struct TarArchiveTests {
     #expect(try fault(of: archive) == nil)
   }
 
-  @Test(arguments: [
-    "7 members", "1000 bytes per file", "210002 bytes in total", "99 bytes per name",
-  ])
+  @Test(
+    .needs(.time),
+    arguments: [
+      "7 members", "1000 bytes per file", "210002 bytes in total", "99 bytes per name",
+    ])
   func aLimitIsNamedWhenReadingAndWriting(limit: String) throws {
     var limits = TarArchive.Limits()
     if limit.hasSuffix("members") { limits.members = 7 }

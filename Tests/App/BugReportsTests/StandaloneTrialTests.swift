@@ -3,6 +3,7 @@ import Operations
 import Planning
 import Scenarios
 import Sessions
+import TestNeeds
 import Testing
 
 @testable import BugReports
@@ -46,10 +47,12 @@ import Testing
     return trial
   }
 
-  @Test(arguments: [
-    ("bbb", "p", true), ("bbb", "b", false), ("bbb", "x", false), ("bbb", "", false),
-    ("bpb", "ppp", true), ("bbp", "ppb", false), ("bbp", "p", false), ("bpp", "ppp", false),
-  ])
+  @Test(
+    .needs(.time),
+    arguments: [
+      ("bbb", "p", true), ("bbb", "b", false), ("bbb", "x", false), ("bbb", "", false),
+      ("bpb", "ppp", true), ("bbp", "ppb", false), ("bbp", "p", false), ("bpp", "ppp", false),
+    ])
   func anIntermittentBugNeedsThreePassingControls(
     script: String, control: String, isConfirmed: Bool
   )

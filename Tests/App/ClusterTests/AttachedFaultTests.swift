@@ -5,13 +5,14 @@ import Hosts
 import Operations
 import SSH
 import Systems
+import TestNeeds
 import TestSupport
 import Testing
 import YAMLDocuments
 
 @testable import Management
 
-@Suite struct AttachedFaultTests {
+@Suite(.needs(.processes)) struct AttachedFaultTests {
   private static let node = "{name: rabbit@a, management: 'http://127.0.0.1:1'}"
 
   @Test func theTemplateAndEachVersionProvideTheSameFaults() throws {

@@ -3,11 +3,12 @@ import CanonicalJSON
 import Environment
 import Glibc
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// What is healed where, and what the lines of the journal say.
-@Suite struct HealerHostTests {
+@Suite(.needs(.processes)) struct HealerHostTests {
   private func host(_ name: String, survivesKill: Bool = false) -> ScriptedHost {
     ScriptedHost(name: name, clock: LeapingClock()) { _, _ in
       ScriptedProcess(termTime: survivesKill ? nil : .zero, survivesKill: survivesKill)

@@ -3,10 +3,11 @@ import CanonicalJSON
 @testable import Hosts
 import Harness
 @testable import Store
+import TestNeeds
 import TestSupport
 import Testing
 
-@Suite struct HealerTests {
+@Suite(.needs(.processes)) struct HealerTests {
   private let scratch: ScratchDirectory
   private let host = LocalHost()
 

@@ -15,11 +15,12 @@ import Planning
 import Program
 import Scenarios
 import Sockets
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Timeouts, reuse and replacement of clusters, on the embedded broker.
-@Suite struct RunPoolTests {
+@Suite(.needs(.processes)) struct RunPoolTests {
   private let scratch: ScratchDirectory
 
   init() throws {

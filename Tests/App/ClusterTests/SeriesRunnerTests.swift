@@ -10,11 +10,12 @@ import Judging
 import Operations
 import Scenarios
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Series run as a library: in this process, on the embedded broker, without the command line.
-@Suite struct SeriesRunnerTests {
+@Suite(.needs(.processes)) struct SeriesRunnerTests {
   private let scratch: ScratchDirectory
 
   init() throws {

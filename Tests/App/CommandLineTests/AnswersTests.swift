@@ -1,10 +1,11 @@
 import Foundation
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Seed lists, unmet expectations, replays and reports of several runs, on the command line.
-@Suite struct AnswersTests {
+@Suite(.needs(.processes)) struct AnswersTests {
   private static let quick = [
     "--system", "embedded", "--nodes", "1", "--kinds", "quorum", "--no-control", "--quiet",
     "--load", "2s", "--set", "publish-interval-ns=10000000",

@@ -2,11 +2,12 @@ import CanonicalJSON
 import Environment
 import Foundation
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Real pika programs on the embedded broker.
-@Suite struct ApplicationTests {
+@Suite(.needs(.processes)) struct ApplicationTests {
   private static let programs = ProjectFiles.root + "/Tests/Programs"
   private let scratch: ScratchDirectory
 

@@ -1,10 +1,11 @@
 import Foundation
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// `stoat assess` from the command line to its page, on the embedded broker.
-@Suite struct AssessTests {
+@Suite(.needs(.processes)) struct AssessTests {
   private let scratch: ScratchDirectory
 
   init() throws { scratch = try ScratchDirectory() }

@@ -1,10 +1,11 @@
 import CanonicalJSON
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Which queue groups `stoat assess` tests, and which share a test.
-@Suite struct AssessedGroupsTests {
+@Suite(.needs(.processes)) struct AssessedGroupsTests {
   private let scratch: ScratchDirectory
 
   init() throws { scratch = try ScratchDirectory() }

@@ -1,9 +1,10 @@
 import Hosts
 import Testing
+import TestNeeds
 import TestSupport
 
 /// Every mistake has an exit code and a message that names it and helps.
-@Suite struct BadInputTests {
+@Suite(.needs(.processes)) struct BadInputTests {
   @Test(
     arguments: [
       (["compare", "--sheed", "1"], "--seed"),

@@ -1,10 +1,11 @@
 import Glibc
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// `stoat broker` runs a node in its own process, as `stoat-node broker` does.
-@Suite struct BrokerStartTests {
+@Suite(.needs(.processes)) struct BrokerStartTests {
   @Test func `signals and exit codes are those of the node`() async throws {
     let scratch = try ScratchDirectory()
     let host = LocalHost()

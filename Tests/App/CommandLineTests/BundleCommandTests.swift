@@ -1,10 +1,11 @@
 import Foundation
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// `stoat bundle` and `stoat verify` as processes: exit codes, agents, memory and temporary files.
-@Suite struct BundleCommandTests {
+@Suite(.needs(.processes)) struct BundleCommandTests {
   private let fixtures = ProjectFiles.root + "/Tests/Fixtures/"
   private let scratch: ScratchDirectory
 

@@ -1,10 +1,11 @@
 import CanonicalJSON
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The ways in which `check` and `export` take a history: pipes, bundles and edited labels.
-@Suite struct CheckInputTests {
+@Suite(.needs(.processes)) struct CheckInputTests {
   private static let lost = """
     {:process 0, :type :invoke, :f :enqueue, :value 4}
     {:process 0, :type :ok, :f :enqueue, :value 4}

@@ -1,11 +1,12 @@
 import Program
 import Harness
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The user's configuration, as options and as scenario keys, through `stoat plan`.
-@Suite struct ConfigurationOptionTests {
+@Suite(.needs(.processes)) struct ConfigurationOptionTests {
   private let scratch: ScratchDirectory
 
   private static let definitions = """

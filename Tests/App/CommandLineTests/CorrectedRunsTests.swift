@@ -1,10 +1,11 @@
 import CanonicalJSON
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Runs of release 8cb222e7 that lost messages and were reported without a loss.
-@Suite struct CorrectedRunsTests {
+@Suite(.needs(.processes)) struct CorrectedRunsTests {
   private static let corrected = "verdict was recorded as valid and is now invalid"
 
   @Test(arguments: [

@@ -1,11 +1,12 @@
 import CanonicalJSON
 import Foundation
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Stoat's verdicts on generated programs, against the programs' own logs.
-@Suite struct DifferentialTests {
+@Suite(.needs(.processes)) struct DifferentialTests {
   @Test func noBrokenProgramPassesAndNoCorrectOneFails() async throws {
     let scratch = try ScratchDirectory()
     let result = try await LocalHost().run(

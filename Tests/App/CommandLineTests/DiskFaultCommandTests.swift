@@ -2,11 +2,12 @@ import Healing
 import Hosts
 import Store
 import Systems
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Disk faults on processes of the embedded broker, through FUSE.
-@Suite struct DiskFaultCommandTests {
+@Suite(.needs(.processes, .fuse)) struct DiskFaultCommandTests {
   /// The consumers are slow, so confirmed messages are still queued at the power loss.
   private static let powerLoss = """
     name: short-power-loss
@@ -126,14 +127,14 @@ import Testing
     return try await host.run(command, timeout: .seconds(120))
   }
 
-  @Test func withoutFUSEThePlanIsRefusedBeforeAnyBoot() async throws {
+  @Test(.needs(.root)) func withoutFUSEThePlanIsRefusedBeforeAnyBoot() async throws {
     let result = try await runWithoutFUSE(compare())
     #expect(result.ending == .exited(69), "\(result.output)\(result.errors)")
     #expect(result.errors.contains("install fuse3"), "\(result.errors)")
     #expect(runs.isEmpty)
   }
 
-  @Test func doctorReportsFUSEWithoutChangingItsExitCode() async throws {
+  @Test(.needs(.root)) func doctorReportsFUSEWithoutChangingItsExitCode() async throws {
     let with = try await StoatProgram.run(["doctor"])
     let without = try await runWithoutFUSE(["doctor"])
     #expect(with.output.contains("FUSE is usable"), "\(with.output)")

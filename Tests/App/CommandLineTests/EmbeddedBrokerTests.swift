@@ -1,11 +1,12 @@
 import Execution
 import Hosts
 import Systems
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Our own broker is judged like any other; scripts/soak/broker does it with all scenarios.
-@Suite struct EmbeddedBrokerTests {
+@Suite(.needs(.processes)) struct EmbeddedBrokerTests {
   /// The faults of the library scenarios with these names, shortened to fit a net-tick of 2 s.
   private static let scenarios: [(name: String, nodes: Int, steps: [String])] = [
     (

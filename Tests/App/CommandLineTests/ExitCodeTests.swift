@@ -1,10 +1,11 @@
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Exit code 1 says that a guarantee is violated, or that an expectation is not met. No error of
 /// any command ends with it.
-@Suite struct ExitCodeTests {
+@Suite(.needs(.processes)) struct ExitCodeTests {
   private let scratch: ScratchDirectory
 
   init() throws {

@@ -1,9 +1,10 @@
 import Hosts
 import Testing
+import TestNeeds
 import TestSupport
 
 /// `stoat check --explain` of histories of queues.
-@Suite struct ExplainTests {
+@Suite(.needs(.processes)) struct ExplainTests {
   private static let lost = """
     {:process 0, :type :invoke, :f :enqueue, :value 7}
     {:process 0, :type :ok, :f :enqueue, :value 7}

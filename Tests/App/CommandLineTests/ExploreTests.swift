@@ -1,10 +1,11 @@
 import CanonicalJSON
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// `stoat explore` on the simulator, alone and in a night.
-@Suite struct ExploreTests {
+@Suite(.needs(.processes)) struct ExploreTests {
   private let scratch: ScratchDirectory
 
   init() throws {

@@ -1,9 +1,10 @@
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// `prompt-stoat`, the program of Examples/PromptDelivery, as its user runs it.
-@Suite struct ExtendedProgramTests {
+@Suite(.needs(.processes)) struct ExtendedProgramTests {
   private static let burst = "compare --workload burst --require prompt-delivery --no-control -q"
 
   /// Only the kill matters: it comes while most of the second burst is still queued.

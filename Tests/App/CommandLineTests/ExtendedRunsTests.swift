@@ -1,10 +1,11 @@
 import CanonicalJSON
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The stock program opens a run of the example program, and the reverse.
-@Suite struct ExtendedRunsTests {
+@Suite(.needs(.processes)) struct ExtendedRunsTests {
   private let fixtures = ProjectFiles.root + "/Tests/Fixtures/"
   private let scratch: ScratchDirectory
 

@@ -2,10 +2,11 @@ import CanonicalJSON
 import Hosts
 import Glibc
 import Testing
+import TestNeeds
 import TestSupport
 
 /// `stoat check --checker general`, as its users and programs meet it.
-@Suite struct GeneralCheckTests {
+@Suite(.needs(.processes)) struct GeneralCheckTests {
   private let scratch: ScratchDirectory
 
   init() throws {

@@ -1,10 +1,11 @@
 import Hosts
 import Program
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Where `stoat heal` looks if no directory is named.
-@Suite struct HealSearchTests {
+@Suite(.needs(.processes)) struct HealSearchTests {
   @Test(arguments: ["1-assessment-1", "1-rehearsal-in-place-1"])
   func itFindsTheRunsOfASeries(series: String) async throws {
     let scratch = try ScratchDirectory()

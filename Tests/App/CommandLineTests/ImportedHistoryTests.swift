@@ -2,10 +2,11 @@ import CanonicalJSON
 import Glibc
 import Hosts
 import Testing
+import TestNeeds
 import TestSupport
 
 /// Jepsen histories and the machine-readable answer, as programs meet them.
-@Suite struct ImportedHistoryTests {
+@Suite(.needs(.processes)) struct ImportedHistoryTests {
   private let scratch: ScratchDirectory
 
   init() throws {

@@ -2,12 +2,12 @@ import Foundation
 import Glibc
 import Hosts
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
 /// What `make install` leaves works without this directory and without Swift.
-@Suite(.enabled(if: geteuid() == 0, "chroot needs root: run the tests as root, as CI does"))
-struct InstallTests {
+@Suite(.needs(.processes, .releaseBuild, .root)) struct InstallTests {
   private let scratch: ScratchDirectory
   private let root: String
 

@@ -4,11 +4,12 @@ import Foundation
 import Hosts
 import RunFiles
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
 /// `stoat assess` from a definitions export to a verified bundle.
-@Suite struct InstallationAssessmentTests {
+@Suite(.needs(.processes)) struct InstallationAssessmentTests {
   private static let example = ProjectFiles.root + "/docs/examples/definitions.json"
   private let scratch: ScratchDirectory
 

@@ -1,9 +1,10 @@
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The exit codes of SSH logins that fail.
-@Suite struct LoginExitCodeTests {
+@Suite(.needs(.processes)) struct LoginExitCodeTests {
   private func heal(_ server: SSHServer, config: String) async throws -> CommandResult {
     try await StoatProgram.run(
       ["heal", "--host", "\(server.address):\(server.port)", "--ssh-config", config],

@@ -1,9 +1,10 @@
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// `stoat` without `stoat-node` next to it, as `swift run stoat` builds it.
-@Suite struct LoneProgramTests {
+@Suite(.needs(.processes)) struct LoneProgramTests {
   private let scratch: ScratchDirectory
   private let host = LocalHost()
 

@@ -1,10 +1,11 @@
 import Foundation
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// `scripts/nightly` with a program in place of stoat that ends as the name of its schedule says.
-@Suite struct NightlyTests {
+@Suite(.needs(.processes)) struct NightlyTests {
   private static let stub = """
     #!/bin/sh
     echo "$*"

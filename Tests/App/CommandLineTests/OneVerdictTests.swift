@@ -7,12 +7,13 @@ import Harness
 import Hosts
 import Operations
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The same run gets the same verdict whoever is asked: the report, programs, single guarantees,
 /// results.json, JUnit, the table and the matrix.
-@Suite struct OneVerdictTests {
+@Suite(.needs(.processes)) struct OneVerdictTests {
   /// A run, and what has to be said of it.
   struct Case: Sendable, CustomStringConvertible {
     var description: String

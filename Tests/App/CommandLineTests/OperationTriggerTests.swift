@@ -1,9 +1,10 @@
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// A run is valid only if each trigger fired and its fault was verified.
-@Suite struct OperationTriggerTests {
+@Suite(.needs(.processes)) struct OperationTriggerTests {
   @Test(arguments: [
     ("mirror sync starts", "kill", "start"), ("snapshot transfer starts", "kill", "start"),
     ("membership changes", "remove-member", "add-member"), ("dead letter sent", "pause", "resume"),

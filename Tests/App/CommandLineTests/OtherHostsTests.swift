@@ -1,10 +1,11 @@
 import Hosts
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The main job with its nodes on other hosts, as a user runs it: each host has an sshd of its own.
-@Suite(.serialized) struct OtherHostsTests {
+@Suite(.needs(.processes), .serialized) struct OtherHostsTests {
   private let scratch: ScratchDirectory
   private let host = LocalHost()
 
@@ -69,7 +70,7 @@ import Testing
 
   /// Packets are dropped by the kernels of three machines, whose other rules stay as they are.
   /// scripts/soak/hosts cuts RabbitMQ's links in the same way.
-  @Test func packetsAreDroppedBetweenThreeMachines() async throws {
+  @Test(.needs(.root)) func packetsAreDroppedBetweenThreeMachines() async throws {
     let network = try await TestNetwork(3)
     var servers: [SSHServer] = []
     for (place, member) in network.members.enumerated() {

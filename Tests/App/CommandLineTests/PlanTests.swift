@@ -1,8 +1,9 @@
 import Hosts
 import Testing
+import TestNeeds
 import TestSupport
 
-@Suite struct PlanTests {
+@Suite(.needs(.processes)) struct PlanTests {
   private func plan(_ arguments: String...) async throws -> String {
     let result = try await StoatProgram.run(["plan"] + arguments)
     try #require(result.succeeded, "\(result.errors)")

@@ -1,9 +1,10 @@
 import Hosts
 import Testing
+import TestNeeds
 import TestSupport
 
 /// Histories written after public bug reports, with what has to come of them.
-@Suite struct PublicCasesTests {
+@Suite(.needs(.processes)) struct PublicCasesTests {
   private static let folder = WrittenCase.path(of: "PublicCases")
 
   @Test func allHistoriesAreJudged() throws { try WrittenCase.expectWhole("PublicCases") }

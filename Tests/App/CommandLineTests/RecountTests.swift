@@ -1,11 +1,12 @@
 import Foundation
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// `scripts/recount` counts the figures of stored runs once more, without any code of ours: none
 /// may differ from what the checkers find.
-@Suite struct RecountTests {
+@Suite(.needs(.processes)) struct RecountTests {
   private static let folder = URL(filePath: #filePath).resolvingSymlinksInPath()
     .deletingLastPathComponent()
 

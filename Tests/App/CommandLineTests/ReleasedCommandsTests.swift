@@ -1,10 +1,11 @@
 import CanonicalJSON
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Every command, flag and default of a release is still there.
-@Suite struct ReleasedCommandsTests {
+@Suite(.needs(.processes)) struct ReleasedCommandsTests {
   /// The lines of commands.txt for a command of the argument parser's help dump.
   private func lines(of command: JSONReader, under parent: [String] = []) throws -> [String] {
     let path = parent + [try command.string("commandName")]
@@ -26,7 +27,7 @@ import Testing
       + subcommands.flatMap { try lines(of: $0, under: path) }
   }
 
-  @Test(arguments: ["4bac84a", "135d704f", "8cb222e7", "42de577c"])
+  @Test(arguments: ["4bac84a", "135d704f", "8cb222e7", "42de577c", "14fbb79a"])
   func noCommandFlagOrDefaultIsGone(release: String) async throws {
     let dump = try await StoatProgram.run(["--experimental-dump-help"]).output
     var current = try lines(

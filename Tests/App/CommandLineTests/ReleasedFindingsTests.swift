@@ -1,11 +1,12 @@
 import CanonicalJSON
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The files in Tests/Fixtures/135d704f still give the finding IDs, signatures and exit codes that
 /// the release recorded.
-@Suite struct ReleasedFindingsTests {
+@Suite(.needs(.processes)) struct ReleasedFindingsTests {
   private struct NightFinding: Equatable {
     var id: String
     var cell: String

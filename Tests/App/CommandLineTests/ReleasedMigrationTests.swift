@@ -1,11 +1,12 @@
 import CanonicalJSON
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The rehearsals in Tests/Fixtures/42de577c still open, and today's `migrate.sh` has the interface
 /// of the released one.
-@Suite struct ReleasedMigrationTests {
+@Suite(.needs(.processes)) struct ReleasedMigrationTests {
   private let fixtures = ProjectFiles.root + "/Tests/Fixtures/42de577c/"
   private let scratch: ScratchDirectory
 
@@ -55,9 +56,12 @@ import Testing
     }
   }
 
-  @Test(arguments: ["in-place", "blue-green"])
-  func theScriptKeepsItsStepsHookCallsOptionsAndVariables(route: String) async throws {
-    try await run("/bin/tar", "--no-same-owner", "-xzf", fixtures + "procedures.tar.gz")
+  @Test(arguments: ["in-place", "blue-green"], ["42de577c", "14fbb79a"])
+  func theScriptKeepsItsStepsHookCallsOptionsAndVariables(
+    route: String, release: String
+  ) async throws {
+    try await run(
+      "/bin/tar", "--no-same-owner", "-xzf", "\(fixtures)../\(release)/procedures.tar.gz")
     try await stoat(
       "rehearse", "--definitions", "installation.json", "--target-version", "4.2.5", "--route",
       route, "--dry-run", "--output", "current")

@@ -1,10 +1,11 @@
 import CanonicalJSON
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The runs that releases stored under Tests/Fixtures open with the figures that they recorded.
-@Suite struct ReleasedRunsTests {
+@Suite(.needs(.processes)) struct ReleasedRunsTests {
   private let fixtures = ProjectFiles.root + "/Tests/Fixtures/"
 
   @Test(arguments: [

@@ -1,8 +1,9 @@
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
-@Suite struct ScenarioTests {
+@Suite(.needs(.processes)) struct ScenarioTests {
   private let text = """
     name: mine
     summary: Pause a node.

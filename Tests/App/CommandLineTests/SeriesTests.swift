@@ -1,10 +1,11 @@
 import Foundation
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Several runs in one command, and an earlier run once more.
-@Suite(.serialized) struct SeriesTests {
+@Suite(.needs(.processes), .serialized) struct SeriesTests {
   private let scratch: ScratchDirectory
   /// A valid run needs 100 confirms per queue, which this rate gives in one second.
   private let system = [

@@ -1,9 +1,10 @@
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// `stoat shrink` as a user runs it, on a planted bug in the simulator.
-@Suite struct ShrinkTests {
+@Suite(.needs(.processes)) struct ShrinkTests {
   private let scratch: ScratchDirectory
 
   init() throws {

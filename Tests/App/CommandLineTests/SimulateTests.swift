@@ -1,9 +1,10 @@
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// `stoat simulate` as a user runs it, beside the same broker in real processes.
-@Suite(.serialized) struct SimulateTests {
+@Suite(.needs(.processes), .serialized) struct SimulateTests {
   private let scratch: ScratchDirectory
   private let host = LocalHost()
 

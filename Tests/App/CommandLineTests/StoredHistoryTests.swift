@@ -3,10 +3,11 @@ import Environment
 import Operations
 import Store
 import Testing
+import TestNeeds
 import TestSupport
 
 /// Histories on disk, as `stoat check` and `stoat export` meet them.
-@Suite struct StoredHistoryTests {
+@Suite(.needs(.processes)) struct StoredHistoryTests {
   private let scratch: ScratchDirectory
 
   init() throws {

@@ -1,12 +1,13 @@
 import Foundation
 import Hosts
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Run directories written by hand, each the example of a kind, and what has to be said of them by
 /// whoever is asked. Their reports are made anew first.
-@Suite struct StoredRunsTests {
+@Suite(.needs(.processes)) struct StoredRunsTests {
   /// A command about a run, and what is right.
   struct Case: Sendable, CustomStringConvertible {
     var description: String

@@ -1,11 +1,12 @@
 import Hosts
 import Program
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
 /// `--trace` without a cluster. The stored run has diverged replicas and lost messages.
-@Suite struct StoredTraceTests {
+@Suite(.needs(.processes)) struct StoredTraceTests {
   private let scratch: ScratchDirectory
 
   init() throws { scratch = try ScratchDirectory() }

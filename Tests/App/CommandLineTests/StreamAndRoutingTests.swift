@@ -5,10 +5,11 @@ import Judging
 import Operations
 import Program
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
-@Suite struct StreamAndRoutingTests {
+@Suite(.needs(.processes)) struct StreamAndRoutingTests {
   private let scratch: ScratchDirectory
 
   init() throws { scratch = try ScratchDirectory() }

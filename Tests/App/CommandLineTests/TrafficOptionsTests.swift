@@ -1,9 +1,10 @@
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The traffic options, from the command line to a verdict.
-@Suite(.serialized) struct TrafficOptionsTests {
+@Suite(.needs(.processes), .serialized) struct TrafficOptionsTests {
   private static let simulated: [[String]] = [
     ["--rate", "20/s", "--producers", "2", "--consumers", "4", "--prefetch", "0"],
     ["--rate", "50", "--size", "100..2000", "--consumers", "0"],

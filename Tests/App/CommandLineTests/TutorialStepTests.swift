@@ -2,11 +2,12 @@ import Execution
 import Foundation
 import Hosts
 import Systems
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The steps of docs/tutorials that need no RabbitMQ. `make soak` runs the others.
-@Suite struct TutorialStepTests {
+@Suite(.needs(.processes)) struct TutorialStepTests {
   private let scratch: ScratchDirectory
 
   init() throws { scratch = try ScratchDirectory() }

@@ -1,9 +1,10 @@
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Options and piped files as people type them.
-@Suite struct WrittenOptionsTests {
+@Suite(.needs(.processes)) struct WrittenOptionsTests {
   private func run(_ arguments: [String], input: String) async throws -> CommandResult {
     try await LocalHost().run(
       Command(StoatProgram.path("stoat"), arguments, input: input), timeout: .seconds(60))

@@ -10,6 +10,7 @@ import Harness
 import Judging
 import Operations
 import Scenarios
+import TestNeeds
 import TestSupport
 import Testing
 import Workloads
@@ -46,7 +47,7 @@ import Workloads
     return (corpus, summary.tally.situations)
   }
 
-  @Test func aSkippedStepDoesNotShiftTheLaterOnes() async throws {
+  @Test(.needs(.time)) func aSkippedStepDoesNotShiftTheLaterOnes() async throws {
     let yaml = """
       name: skipped
       summary: The first step waits for an election that does not come.
@@ -65,7 +66,7 @@ import Workloads
   }
 
   /// At full size, there are more runs than the search plans ahead.
-  @Test func theResultDoesNotDependOnTheNumberOfJobs() async throws {
+  @Test(.needs(.time)) func theResultDoesNotDependOnTheNumberOfJobs() async throws {
     let runs = Repetitions.choose(short: 12, full: 80)
     var parallel = settings("parallel", runs: runs)
     parallel.jobs = 3
@@ -77,7 +78,7 @@ import Workloads
     #expect(Paths.readableEntries(of: parallel.runsDirectory) == ["explore"])
   }
 
-  @Test func aSearchResumesFromItsCorpus() async throws {
+  @Test(.needs(.time)) func aSearchResumesFromItsCorpus() async throws {
     let first = try await outcome(of: settings("runs", runs: 3))
     let second = try await outcome(of: settings("runs", runs: 3))
     let whole = try await outcome(of: settings("whole", runs: 6))
@@ -93,7 +94,7 @@ import Workloads
     ("members-not-stored", "recoverable state"), ("acks-not-stored", "recoverable state"),
   ]
 
-  @Test(arguments: storageBugs.prefix(Repetitions.choose(short: 2, full: .max)))
+  @Test(.needs(.time), arguments: storageBugs.prefix(Repetitions.choose(short: 2, full: .max)))
   func aBugInStorageOrSuccessionIsFound(bug: String, guarantee: String) async throws {
     var search = settings("runs", runs: 300, bugs: [bug])
     search.target.kinds = QueueKind.defaults
@@ -101,7 +102,7 @@ import Workloads
     #expect(try await Explorer(search).run().findings.first?.signature.guarantee == guarantee)
   }
 
-  @Test func theSummaryHasEveryKeyOfItsFormat() async throws {
+  @Test(.needs(.time)) func theSummaryHasEveryKeyOfItsFormat() async throws {
     func keys(_ value: JSONValue?) -> [String] {
       if case .array(let all)? = value { return keys(all.first) }
       guard case .object(let members)? = value else { return [] }
@@ -117,7 +118,7 @@ import Workloads
     #expect(keys(written["findings"]) == keys(stored["findings"]))
   }
 
-  @Test func aPlantedBugIsFoundAndItsRunIsKept() async throws {
+  @Test(.needs(.time)) func aPlantedBugIsFoundAndItsRunIsKept() async throws {
     var search = settings("runs", runs: 500, bugs: ["early-answer"])
     search.stopsAtFirstFinding = true
     let summary = try await Explorer(search).run()
@@ -142,7 +143,7 @@ import Workloads
     #expect(summary.ending == .interrupted && summary.exitCode == 2)
   }
 
-  @Test func theRunsOfAKilledSearchAreRemoved() async throws {
+  @Test(.needs(.time)) func theRunsOfAKilledSearchAreRemoved() async throws {
     let search = settings("runs", runs: 1)
     for name in ["", "/abandoned", "/kept", "/explore", "/explore/old", "/explore/old/active"] {
       try Paths.makeDirectory(search.runsDirectory + name)

@@ -5,12 +5,13 @@ import Generation
 import Harness
 import Operations
 import Scenarios
+import TestNeeds
 import TestSupport
 import Testing
 import Workloads
 
 /// Generated drafts are valid, survivable, affordable and varied.
-@Suite struct GeneratorTests {
+@Suite(.needs(.time)) struct GeneratorTests {
   private static func target(_ profile: SystemTraits.CostProfile) -> GenerationTarget {
     GenerationTarget(profile: profile, kinds: QueueKind.defaults, workloads: WorkloadCatalogue.all)
   }

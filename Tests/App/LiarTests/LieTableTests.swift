@@ -1,10 +1,11 @@
 import Harness
 import Liar
+import TestNeeds
 import TestSupport
 import Testing
 
 /// docs/data/broker-lies.csv lists each lie, the guarantee that catches it, and where it runs.
-@Suite struct LieTableTests {
+@Suite(.needs(.rabbitMQ)) struct LieTableTests {
   /// The cells of each row below the header. No cell contains a comma.
   private static func rows(_ text: String) -> [[String]] {
     text.split(separator: "\n").dropFirst().map { line in

@@ -1,5 +1,6 @@
 import TestClusters
+import TestNeeds
 import Testing
 
 /// Parent of the suites whose proxies lie in front of one shared RabbitMQ node.
-@Suite(.serialized, SharedCluster(nodes: 1)) struct LiveLiarTests {}
+@Suite(.needs(.rabbitMQ), .serialized, SharedCluster(nodes: 1)) struct LiveLiarTests {}

@@ -6,11 +6,12 @@ import Liar
 import Operations
 import Scenarios
 import Systems
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The whole program against brokers that lie, each in one way: a real broker behind a proxy.
-@Suite(.serialized) struct LyingBrokerTests {
+@Suite(.needs(.rabbitMQ), .serialized) struct LyingBrokerTests {
   /// Those of CI; `make soak` sets STOAT_ALL_LIES and has them all told on every route.
   static let attached: [Lie] = [
     .dropsConfirmed, .corruptsBody, .duplicates, .reorders, .confirmsTwice, .repeatsTag,

@@ -3,6 +3,7 @@ import Glibc
 import Harness
 import Hosts
 import Operations
+import TestNeeds
 import Testing
 import Workloads
 
@@ -10,7 +11,7 @@ import Workloads
 @testable import Planning
 @testable import Simulator
 
-@Suite struct OraclePropertyTests {
+@Suite(.needs(.time)) struct OraclePropertyTests {
   /// `scripts/soak/oracle` sets these.
   private static let first = setting("STOAT_ORACLE_FIRST") ?? 1
   private static let count = setting("STOAT_ORACLE_SEEDS") ?? (isFull ? fullCount : 25)

@@ -5,6 +5,7 @@ import Harness
 import Judging
 import Operations
 import Scenarios
+import TestNeeds
 import Testing
 
 /// Which scenarios an assessment runs, with which plans, and what fits its budget.
@@ -117,7 +118,7 @@ import Testing
   }
 
   @Test(
-    arguments: ["3.8.9", "3.10.8", "3.13.7", "4.0.5", "4.3.6"],
+    .needs(.time), arguments: ["3.8.9", "3.10.8", "3.13.7", "4.0.5", "4.3.6"],
     [PartitionHandling.ignore, .pauseMinority])
   func theDefaultBudgetFitsAndMoreTimeAddsSeeds(version: String, mode: PartitionHandling)
     async throws

@@ -8,6 +8,7 @@ import Planning
 import Program
 import Scenarios
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -45,7 +46,7 @@ import Testing
     return first.directory
   }
 
-  @Test func aResumedAssessmentMakesOnlyTheMissingRuns() async throws {
+  @Test(.needs(.time)) func aResumedAssessmentMakesOnlyTheMissingRuns() async throws {
     let directory = try await interruptAfterOneRun()
     let unfinished = try RunDirectory.create(under: directory, name: "cut", seed: 1, unixSeconds: 0)
     try unfinished.write([], to: unfinished.spec)
@@ -67,7 +68,7 @@ import Testing
     #expect(!Paths.isFile(directory + "/.progress.json"))
   }
 
-  @Test func anAssessmentThatRanOutOfBudgetIsSealedAndContinues() async throws {
+  @Test(.needs(.time)) func anAssessmentThatRanOutOfBudgetIsSealedAndContinues() async throws {
     func run(_ series: AssessmentSeries) async throws -> (made: [Int], found: Assessment) {
       var made: [Int] = []
       _ = try await series.recover()

@@ -2,6 +2,7 @@ import Environment
 import Glibc
 import Hosts
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -70,14 +71,16 @@ struct BundleReaderTests {
     return found
   }
 
-  @Test(arguments: [
-    ("../\u{301}out.txt", "component"), ("run/../../out", "component"), ("run//x", "component"),
-    ("run/./report.md", "component"), ("./run/report.md", "more than once"),
-    ("run/report.md/x", "inside a file"), ("run/a\nb", "control character"),
-    ("beside.txt", "outside the run"), ("run2/plan.json", "outside the run"),
-    ("run/explained/1.svg", "not in the manifest"), ("run/e\u{301}", "not in the manifest"),
-    ("run/manifest.json.new", "not in the manifest"),
-  ])
+  @Test(
+    .needs(.time),
+    arguments: [
+      ("../\u{301}out.txt", "component"), ("run/../../out", "component"), ("run//x", "component"),
+      ("run/./report.md", "component"), ("./run/report.md", "more than once"),
+      ("run/report.md/x", "inside a file"), ("run/a\nb", "control character"),
+      ("beside.txt", "outside the run"), ("run2/plan.json", "outside the run"),
+      ("run/explained/1.svg", "not in the manifest"), ("run/e\u{301}", "not in the manifest"),
+      ("run/manifest.json.new", "not in the manifest"),
+    ])
   func anAddedFileIsRefused(name: String, reason: String) throws {
     let refusal = try #require(try self.refusal(adding: [TarMember(name, data: [3])]))
     #expect(refusal.contains(reason), "\(refusal)")
@@ -91,7 +94,7 @@ struct BundleReaderTests {
   }
 
   /// On each of these archives libarchive alone would see other files than GNU tar.
-  @Test func ambiguousHeadersAreRefused() throws {
+  @Test(.needs(.time)) func ambiguousHeadersAreRefused() throws {
     #expect(try refusal(adding: []) == nil)
     let renaming = TarMember.pax("path", Array("run/other".utf8), type: "g")
     var sparse = Self.run
@@ -119,7 +122,7 @@ struct BundleReaderTests {
     #expect(try refusal(of: first + rest) != nil)
   }
 
-  @Test func whatIsAcceptedEqualsWhatTarExtracts() async throws {
+  @Test(.needs(.time)) func whatIsAcceptedEqualsWhatTarExtracts() async throws {
     var accepted: UInt64 = 0
     for seed in 0..<Self.count {
       var draws = SeededGenerator(seed: seed, stream: 0xB0)

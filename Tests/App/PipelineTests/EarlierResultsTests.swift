@@ -4,6 +4,7 @@ import Harness
 import Judging
 import Operations
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -41,7 +42,7 @@ struct EarlierResultsTests {
     return try RunVerification(of: directory.path)
   }
 
-  @Test func theFirstReleaseIsReproducedExactly() throws {
+  @Test(.needs(.time)) func theFirstReleaseIsReproducedExactly() throws {
     try copyFixture(Self.first)
     let verification = try RunVerification(of: directory.path)
     #expect(verification.isGood == nil, "\(verification.points)")
@@ -97,7 +98,7 @@ struct EarlierResultsTests {
     }
   }
 
-  @Test(arguments: [EarlierResultsTests.first, EarlierResultsTests.second])
+  @Test(.needs(.time), arguments: [EarlierResultsTests.first, EarlierResultsTests.second])
   func everyForgeryFails(fixture: String) throws {
     try copyFixture(fixture)
     let recorded = try ResultsFile.read(resultsText())
@@ -109,7 +110,7 @@ struct EarlierResultsTests {
     }
   }
 
-  @Test func claimingTheFirstReleaseExcusesNothing() throws {
+  @Test(.needs(.time)) func claimingTheFirstReleaseExcusesNothing() throws {
     try copyFixture(Self.second)
     var forged = try ResultsFile.read(resultsText())
     forged.run.identity.historyDigest = ""
@@ -117,14 +118,14 @@ struct EarlierResultsTests {
     #expect(try verify(results: ResultsFile.text(forged)).isGood == false)
   }
 
-  @Test func aWarningThatTheHistoryDoesNotSupportIsAForgery() throws {
+  @Test(.needs(.time)) func aWarningThatTheHistoryDoesNotSupportIsAForgery() throws {
     try copyFixture(Self.second)
     var forged = try ResultsFile.read(resultsText())
     forged.run.judgement.doubtTimes("the harness was late")
     #expect(try verify(results: ResultsFile.text(forged)).isGood == false)
   }
 
-  @Test func wordingAndUnknownKeysAreIgnored() throws {
+  @Test(.needs(.time)) func wordingAndUnknownKeysAreIgnored() throws {
     try copyFixture(Self.second)
     var text = try resultsText()
     for key in ["text", "detail", "target", "absent"] {
@@ -135,10 +136,12 @@ struct EarlierResultsTests {
     #expect(verification.isGood == true, "\(verification.points)")
   }
 
-  @Test(arguments: [
-    ("quorum:longest-unavailability<20s", false, true), ("quorum:lost=0", true, true),
-    ("quorum:lost=0", false, false), ("quorum:longest-unavailability<1ms", true, false),
-  ])
+  @Test(
+    .needs(.time),
+    arguments: [
+      ("quorum:longest-unavailability<20s", false, true), ("quorum:lost=0", true, true),
+      ("quorum:lost=0", false, false), ("quorum:longest-unavailability<1ms", true, false),
+    ])
   func anExpectationFollowsTodaysOrTheEarlierRule(term: String, met: Bool, isGood: Bool) throws {
     try copyFixture(Self.second)
     let expectation = #"{"met":\#(met),"terms":[{"term":"\#(term)","met":\#(met),"actual":""}]}"#
@@ -153,7 +156,8 @@ struct EarlierResultsTests {
   }
 
   /// In this history a requeued message comes back behind the others.
-  @Test(arguments: [("3.9.29", RequeuePolicy.back, true), ("3.10.8", .front, false)])
+  @Test(
+    .needs(.time), arguments: [("3.9.29", RequeuePolicy.back, true), ("3.10.8", .front, false)])
   func onlyTheEarlierRequeuePolicyIsExcused(
     version: String, policy: RequeuePolicy, isGood: Bool
   ) throws {

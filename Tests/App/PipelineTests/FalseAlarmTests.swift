@@ -2,12 +2,14 @@ import Planning
 import Execution
 import Judging
 import Scenarios
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Scenarios from `stoat explore` that rarely come up, and in which the broker must pass.
 struct FalseAlarmTests {
   @Test(
+    .needs(.time),
     arguments: [
       ("muted-master", 999_602_792), ("partial-partition", 612_759_418),
       ("stale-route", 575_054_048), ("unobserved-requeues", 487_500_201),

@@ -5,6 +5,7 @@ import HistoryFormats
 import Operations
 import Report
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -83,7 +84,7 @@ struct ForeignGuaranteeTests {
     }
   }
 
-  @Test(arguments: [Judgement.held, .violated], [false, true])
+  @Test(.needs(.time), arguments: [Judgement.held, .violated], [false, true])
   func verificationNamesItAndChecksTheRest(judgement: Judgement, isForged: Bool) throws {
     var result = try recorded(judgement)
     result.expectation = try Expectation(parsing: "quorum:soon=held", declared: [Self.soon])
@@ -96,7 +97,7 @@ struct ForeignGuaranteeTests {
     #expect(open.allSatisfy { $0.hasPrefix("soon:") && $0.hasSuffix("the verdict depends on it") })
   }
 
-  @Test(arguments: [Judgement.held, .violated], [false, true])
+  @Test(.needs(.time), arguments: [Judgement.held, .violated], [false, true])
   func aStoredJudgementIsOnlyRecorded(judgement: Judgement, isClaimed: Bool) throws {
     var stored = try recorded(judgement)
     if isClaimed {
@@ -111,7 +112,7 @@ struct ForeignGuaranteeTests {
     #expect(queue.verdict == (isClaimed && judgement == .held ? Verdict.valid : Verdict.unknown))
   }
 
-  @Test(arguments: [Judgement.held, .violated], [false, true])
+  @Test(.needs(.time), arguments: [Judgement.held, .violated], [false, true])
   func everyReportShowsIt(judgement: Judgement, isRequired: Bool) throws {
     var result = try recorded(judgement)
     for place in result.run.queues.indices where !isRequired {

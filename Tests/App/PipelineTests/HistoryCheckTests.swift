@@ -5,6 +5,7 @@ import HistoryFormats
 import Operations
 import Report
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -40,7 +41,7 @@ import Testing
 
     """
 
-  @Test func jepsenHistories() throws {
+  @Test(.needs(.time)) func jepsenHistories() throws {
     let lost = try line(
       "lost.edn",
       Self.jepsen + """

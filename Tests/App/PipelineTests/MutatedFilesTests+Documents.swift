@@ -5,6 +5,7 @@ import Operations
 import Report
 import Scenarios
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 import Workloads
@@ -35,7 +36,9 @@ extension MutatedFilesTests {
     #expect(try TestPlan(parsing: plan.canonicalText) == plan)
   }
 
-  @Test(arguments: WorkloadCatalogue.all.map { $0.name }) func plans(workload: String) throws {
+  @Test(.needs(.time), arguments: WorkloadCatalogue.all.map { $0.name }) func plans(
+    workload: String
+  ) throws {
     var options = try PlanOptions(Scenario(yaml: StoredPlan.scenario, file: "every-step"))
     options.use(try #require(WorkloadCatalogue.named(workload)))
     let refused = try expectAnswers(
@@ -46,7 +49,7 @@ extension MutatedFilesTests {
   }
 
   /// The plan of a run is changed, and its history is not.
-  @Test func plansOfRuns() throws {
+  @Test(.needs(.time)) func plansOfRuns() throws {
     let run = RandomRun(seed: 1)
     let directory = RunDirectory(existing: scratch.path)
     try SmallFile.replace(directory.history, with: run.history.encoded())
@@ -56,7 +59,7 @@ extension MutatedFilesTests {
     #expect(refused < Int(count))
   }
 
-  @Test func results() throws {
+  @Test(.needs(.time)) func results() throws {
     let run = RandomRun(seed: 1)
     let directory = RunDirectory(existing: scratch.path)
     try SmallFile.replace(directory.plan, with: Array(run.plan.canonicalText.utf8))
@@ -80,7 +83,7 @@ extension MutatedFilesTests {
     #expect(texts.allSatisfy { !$0.isEmpty })
   }
 
-  @Test func schedules() throws {
+  @Test(.needs(.time)) func schedules() throws {
     let refused = try expectAnswers(
       "schedule.yaml", Array(StoredPlan.scenario.utf8),
       refuses: { $0 is DocumentError || $0 is NoText }

@@ -7,6 +7,7 @@ import Linearizability
 import MemoryHistories
 import Operations
 import Store
+import TestNeeds
 import Testing
 import TestSupport
 
@@ -73,11 +74,11 @@ import TestSupport
     }
   }.joined()
 
-  @Test func historiesOfQueuesInEDN() throws {
+  @Test(.needs(.time)) func historiesOfQueuesInEDN() throws {
     try expectAnswers("queue.edn", Array(Self.queue.utf8), judgeQueue)
   }
 
-  @Test func historiesOfOurOwn() throws {
+  @Test(.needs(.time)) func historiesOfOurOwn() throws {
     let imported = try JepsenImport(JepsenHistory(parsing: Array(Self.queue.utf8)), name: "q")
     try expectAnswers("history.stoat", imported.history.encoded(), judgeQueue)
     let edn = try imported.history.jepsen(of: QueueID(0)).bytes

@@ -4,6 +4,7 @@ import Judging
 import Operations
 import Planning
 import Scenarios
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -34,7 +35,7 @@ import Testing
   }
 
   /// A skipped run must neither stall its partner nor let the next batch start early.
-  @Test func aBatchStartsAfterTheEarlierOnesHaveEnded() async throws {
+  @Test(.needs(.time)) func aBatchStartsAfterTheEarlierOnesHaveEnded() async throws {
     let scratch = try ScratchDirectory()
     let paired = PairedRuns(try await plan(["kill-leader", "reset-clients"]).runs(rounds: 1))
     let series = SeriesRunner(paired.runs.map { RunRequest($0.spec, reproduce: "") })

@@ -4,6 +4,7 @@ import Operations
 @testable import Judging
 @testable import Report
 import Scenarios
+import TestNeeds
 import Testing
 import Workloads
 
@@ -111,7 +112,7 @@ import Workloads
     #expect(try TestPlan(parsing: plan.canonicalText) == plan)
   }
 
-  @Test(arguments: ScenarioLibrary.all)
+  @Test(.needs(.time), arguments: ScenarioLibrary.all)
   func everyScenarioMakesAPlanAndItsExpectationCanBeTested(scenario: Scenario) throws {
     let plan = try PlanOptions(scenario).plan()
     #expect(try TestPlan(parsing: plan.canonicalText) == plan)

@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Scenarios
+import TestNeeds
 import Testing
 import Workloads
 
@@ -45,7 +46,7 @@ import Workloads
     #expect(made == known, "\(made.map { "0x" + String($0, radix: 16) })")
   }
 
-  @Test(arguments: ScenarioLibrary.all)
+  @Test(.needs(.time), arguments: ScenarioLibrary.all)
   func everyScenarioIsKnown(scenario: Scenario) throws {
     let known = try #require(digests().scenarios[scenario.name])
     let made = try digest(of: scenario)

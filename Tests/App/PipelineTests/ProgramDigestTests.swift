@@ -1,11 +1,12 @@
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Store
 
 @Suite struct ProgramDigestTests {
-  @Test func aNoteCountsOnlyWhileTheFileIsUnchanged() async throws {
+  @Test(.needs(.time)) func aNoteCountsOnlyWhileTheFileIsUnchanged() async throws {
     let scratch = try ScratchDirectory()
     let host = LocalHost()
     let program = try scratch.write("program", "abc")

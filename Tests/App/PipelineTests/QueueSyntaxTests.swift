@@ -1,6 +1,7 @@
 import Harness
 import Judging
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -24,7 +25,7 @@ import Testing
     return syntax == "json" ? "[\(lines.joined(separator: ",\n"))]" : lines.joined(separator: "\n")
   }
 
-  @Test(arguments: ["edn", "txt", "json", "jsonl"])
+  @Test(.needs(.time), arguments: ["edn", "txt", "json", "jsonl"])
   func renamedOperationsAreChecked(syntax: String) throws {
     let scratch = try ScratchDirectory()
     let path = try scratch.write("history.\(syntax)", Self.text(in: syntax))

@@ -4,6 +4,7 @@ import Harness
 import HistoryFormats
 import Operations
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -24,7 +25,7 @@ import Testing
     scratch = try ScratchDirectory()
   }
 
-  @Test func everyRouteSaysTheSame() throws {
+  @Test(.needs(.time)) func everyRouteSaysTheSame() throws {
     var seen: [Verdict: Int] = [:]
     var (idle, claims, told) = (0, 0, 0)
     var results: [CompareResult] = []

@@ -5,6 +5,7 @@ import HistoryFormats
 import Operations
 import Report
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -61,7 +62,7 @@ import Testing
   }
 
   /// Who changes the plan of a run, or its results, is found out by the digest that they share.
-  @Test func aPlanThatWasChangedSinceIsNamed() throws {
+  @Test(.needs(.time)) func aPlanThatWasChangedSinceIsNamed() throws {
     try SmallFile.replace(directory.history, with: history.encoded())
     var plan = PlanOptions().plan(describing: history.header)
     try SmallFile.replace(directory.plan, with: Array(plan.canonicalText.utf8))

@@ -1,5 +1,6 @@
 import Harness
 import Scenarios
+import TestNeeds
 import Testing
 
 @testable import Planning
@@ -23,7 +24,9 @@ import Testing
   }
 
   /// A step of the last moment may have to wait for a node that hangs.
-  @Test(arguments: ScenarioLibrary.all) func faultsTakeTime(scenario: Scenario) throws {
+  @Test(.needs(.time), arguments: ScenarioLibrary.all) func faultsTakeTime(scenario: Scenario)
+    throws
+  {
     let plan = try PlanOptions(scenario).plan()
     var calm = plan
     calm.schedule.steps = []

@@ -5,6 +5,7 @@ import Harness
 import HistoryFormats
 import Operations
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -34,13 +35,13 @@ struct RunVerificationTests {
     try RunVerification(of: directory.path).points.filter { $0.status == .failed }.map(\.text)
   }
 
-  @Test func whatNobodyTouchedIsVerified() throws {
+  @Test(.needs(.time)) func whatNobodyTouchedIsVerified() throws {
     let verification = try RunVerification(of: directory.path)
     #expect(verification.isGood == true, "\(verification.points)")
     #expect(verification.points.count == 6)
   }
 
-  @Test func aMovedRunIsVerified() throws {
+  @Test(.needs(.time)) func aMovedRunIsVerified() throws {
     let other = scratch.file("moved")
     try FileManager.default.moveItem(atPath: directory.path, toPath: other)
     let verification = try RunVerification(of: other)
@@ -48,7 +49,7 @@ struct RunVerificationTests {
   }
 
   /// One changed byte anywhere.
-  @Test func everyChangedByteIsFound() throws {
+  @Test(.needs(.time)) func everyChangedByteIsFound() throws {
     var draws = SeededGenerator(seed: 7, stream: 7)
     let files = RunManifest.files(in: directory)
     #expect(files.count == 7)
@@ -68,7 +69,7 @@ struct RunVerificationTests {
   }
 
   /// Whoever changes the manifest, too, is found out by the history.
-  @Test func forgedResultsAreFoundWithoutTheManifest() throws {
+  @Test(.needs(.time)) func forgedResultsAreFoundWithoutTheManifest() throws {
     let text = String(decoding: try SmallFile.read(directory.results), as: UTF8.self)
     let result = try ResultsFile.read(text)
     let confirmed = try #require(result.run.queues.first?.count(.confirmed))
@@ -82,7 +83,7 @@ struct RunVerificationTests {
       "\(complaints)")
   }
 
-  @Test func whatIsMissingOrNewIsNamed() throws {
+  @Test(.needs(.time)) func whatIsMissingOrNewIsNamed() throws {
     try FileManager.default.removeItem(atPath: directory.path + "/nodes/n1/broker.log")
     try SmallFile.replace(directory.path + "/nodes/n1/other.log", with: [1])
     #expect(
@@ -92,12 +93,12 @@ struct RunVerificationTests {
       ])
   }
 
-  @Test func aDeletedPlanIsAMissingFile() throws {
+  @Test(.needs(.time)) func aDeletedPlanIsAMissingFile() throws {
     try FileManager.default.removeItem(atPath: directory.plan)
     #expect(try complaints().contains("plan.json: listed in the manifest, but missing"))
   }
 
-  @Test func aKeyCannotStandInForADeletedCount() {
+  @Test(.needs(.time)) func aKeyCannotStandInForADeletedCount() {
     let measure: JSONValue = ["name": "lost", "count": .integer(3)]
     let honest: JSONValue = ["name": "q", "measures": .array([measure])]
     let forged: JSONValue = ["name": "q", "measures": .array([]), "measures[lost]": .integer(3)]
@@ -109,18 +110,18 @@ struct RunVerificationTests {
     #expect(places.contains("run.queues[q].measures[lost]"))
   }
 
-  @Test func withoutAManifestNothingIsKnownOfChanges() throws {
+  @Test(.needs(.time)) func withoutAManifestNothingIsKnownOfChanges() throws {
     try FileManager.default.removeItem(atPath: "\(directory.path)/\(RunManifest.name)")
     #expect(try RunVerification(of: directory.path).isGood == nil)
   }
 
-  @Test func anInterruptedRunIsNotCalledCorrupt() throws {
+  @Test(.needs(.time)) func anInterruptedRunIsNotCalledCorrupt() throws {
     try FileManager.default.removeItem(atPath: "\(directory.path)/\(RunManifest.name)")
     try FileManager.default.removeItem(atPath: directory.results)
     #expect(try RunVerification(of: directory.path).isGood == nil)
   }
 
-  @Test(arguments: ["report.md", "report.html", "junit.xml"])
+  @Test(.needs(.time), arguments: ["report.md", "report.html", "junit.xml"])
   func aForgedReportOfThisProgramIsFound(name: String) throws {
     let path = "\(directory.path)/\(name)"
     try SmallFile.replace(path, with: Array("all is well\n".utf8))
@@ -128,7 +129,7 @@ struct RunVerificationTests {
     #expect(try complaints().map { $0.hasPrefix(name) } == [true])
   }
 
-  @Test func aReportOfAnotherProgramIsCheckedByItsDigest() throws {
+  @Test(.needs(.time)) func aReportOfAnotherProgramIsCheckedByItsDigest() throws {
     try SmallFile.replace(directory.report, with: Array("in other words\n".utf8))
     try RunManifest(of: directory).write(to: directory)
     let verification = try RunVerification(of: directory.path)
@@ -137,7 +138,7 @@ struct RunVerificationTests {
     #expect(point.status == .note && point.text.contains("digest"))
   }
 
-  @Test func explanationsMayLieInADirectoryButNotInABundle() throws {
+  @Test(.needs(.time)) func explanationsMayLieInADirectoryButNotInABundle() throws {
     try RunDirectory.makeDirectories(directory.path + "/explained")
     try SmallFile.replace(directory.path + "/explained/1.svg", with: [1])
     #expect(try RunVerification(of: directory.path).isGood == true)
@@ -145,7 +146,7 @@ struct RunVerificationTests {
   }
 
   /// A history without its end is readable, and is not called whole.
-  @Test func aHistoryWithoutItsEndIsFound() throws {
+  @Test(.needs(.time)) func aHistoryWithoutItsEndIsFound() throws {
     let bytes = try SmallFile.read(directory.history)
     try SmallFile.replace(directory.history, with: Array(bytes.dropLast(20)))
     try RunManifest(of: directory).write(to: directory)
@@ -153,7 +154,7 @@ struct RunVerificationTests {
     #expect(complaints.contains("history.stoat: truncated since the run was checked"))
   }
 
-  @Test func aBundleHoldsWhatTheManifestLists() async throws {
+  @Test(.needs(.time)) func aBundleHoldsWhatTheManifestLists() async throws {
     try RunDirectory.makeDirectories(directory.path + "/explained")
     try SmallFile.replace(directory.path + "/explained/1.svg", with: [1])
     try SmallFile.replace(directory.path + "/notes.txt", with: [1])

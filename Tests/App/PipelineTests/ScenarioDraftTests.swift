@@ -5,6 +5,7 @@ import Environment
 import Harness
 import Operations
 import Scenarios
+import TestNeeds
 import TestSupport
 import Testing
 import Workloads
@@ -30,7 +31,7 @@ struct ScenarioDraftTests {
     #expect(again.resolvedSimulator == plan.resolvedSimulator)
   }
 
-  @Test(arguments: ScenarioLibrary.all.map(\.name))
+  @Test(.needs(.time), arguments: ScenarioLibrary.all.map(\.name))
   func libraryPlansAreRecovered(name: String) throws {
     var options = try PlanOptions(try #require(ScenarioLibrary.named(name)))
     options.seed = 7

@@ -3,6 +3,7 @@ import Harness
 import Hosts
 import Store
 import SystemControl
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -10,7 +11,7 @@ import Testing
 import Judging
 
 /// What a report says of the program and the machine that made a run.
-@Suite struct SurroundingsTests {
+@Suite(.needs(.time)) struct SurroundingsTests {
   private let scratch: ScratchDirectory
 
   init() throws {

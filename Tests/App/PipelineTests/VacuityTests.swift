@@ -2,6 +2,7 @@ import Environment
 import Foundation
 import Harness
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Judging
@@ -34,7 +35,7 @@ import Testing
     try HistoryJudge.judge(run.history, plan: run.plan).verdict
   }
 
-  @Test func whatIsTakenOutIsMissed() throws {
+  @Test(.needs(.time)) func whatIsTakenOutIsMissed() throws {
     var tried: [Removal: Int] = [:]
     for seed in 0..<Self.count {
       var run = RandomRun(seed: seed)

@@ -1,13 +1,14 @@
 @testable import Execution
 import Harness
 import Nightly
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Planning
 @testable import Program
 
-@Suite struct CellResolutionTests {
+@Suite(.needs(.processes)) struct CellResolutionTests {
   private static let mine = """
     name: mine
     summary: Kill the leader.

@@ -1,8 +1,9 @@
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The command lines in the documentation are accepted by the real argument parser.
-@Suite struct DocumentedCommandsTests {
+@Suite(.needs(.processes)) struct DocumentedCommandsTests {
   private func pages(under directory: String) -> [String] {
     ProjectFiles.names(in: directory).flatMap { name -> [String] in
       let path = "\(directory)/\(name)"

@@ -1,6 +1,7 @@
 import Harness
 import Operations
 import StoatCLI
+import TestNeeds
 import Testing
 
 /// Workloads and checkers have static names, so each name in a table is a type.
@@ -46,7 +47,7 @@ private struct NamedChecker<Name: Naming, Promise: Naming>: Checker {
   }
 }
 
-@Suite struct ExtensionsProblemTests {
+@Suite(.needs(.processes)) struct ExtensionsProblemTests {
   /// `part` is a part of the message; nil if there must be no problem.
   private func expectProblem(_ part: String?, in extensions: Extensions) {
     let problem = extensions.problem

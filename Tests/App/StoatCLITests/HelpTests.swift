@@ -1,10 +1,11 @@
 import CanonicalJSON
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Every command's help has a working example, states defaults and uses standard terms.
-@Suite struct HelpTests {
+@Suite(.needs(.processes)) struct HelpTests {
   private struct Page {
     var command: [String]
     var text: String

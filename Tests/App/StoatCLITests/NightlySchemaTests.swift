@@ -1,4 +1,5 @@
 import CanonicalJSON
+import TestNeeds
 import TestSupport
 import Testing
 import YAMLDocuments
@@ -6,7 +7,7 @@ import YAMLDocuments
 @testable import Nightly
 
 /// docs/nightly.schema.json has the keys and options that the program reads, and no others.
-@Suite struct NightlySchemaTests {
+@Suite(.needs(.processes)) struct NightlySchemaTests {
   private let schema: JSONReader
 
   init() throws {

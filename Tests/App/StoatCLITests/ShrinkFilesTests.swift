@@ -1,11 +1,12 @@
 import Program
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import StoatCLI
 
 /// Where `stoat shrink` writes its reproduction.
-@Suite struct ShrinkFilesTests {
+@Suite(.needs(.processes)) struct ShrinkFilesTests {
   @Test(arguments: [(false, "bug.report-2"), (true, "bug.report")])
   func anEarlierReportIsReplacedOnlyByForce(overwrites: Bool, folder: String) throws {
     let scratch = try ScratchDirectory()

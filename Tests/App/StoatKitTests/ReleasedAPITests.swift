@@ -1,9 +1,10 @@
 import KitAdditions
 import KitClient
+import KitGuarantees
 import StoatKit
 import Testing
 
-/// KitClient and KitAdditions use the whole released API, so building these tests checks it.
+/// The three Kit targets use the whole released API, so building these tests checks it.
 @Suite struct ReleasedAPITests {
   private let queue = QueueDescription(id: QueueID(0), name: "jobs", kind: .quorum)
 

@@ -1,4 +1,5 @@
 import CanonicalJSON
+import TestNeeds
 import Testing
 
 @Suite struct ParsingTests {
@@ -50,7 +51,7 @@ import Testing
     }
   }
 
-  @Test func boundsDepthAndSize() throws {
+  @Test(.needs(.time)) func boundsDepthAndSize() throws {
     let deep = String(repeating: "[", count: 64) + String(repeating: "]", count: 64)
     #expect(throws: Never.self) { try JSONValue(parsing: deep) }
     #expect(throws: JSONError.self) { try JSONValue(parsing: "[" + deep + "]") }
@@ -64,7 +65,7 @@ import Testing
     #expect(throws: JSONError.self) { try JSONValue(parsing: repeatElement(0x20, count: 17 << 20)) }
   }
 
-  @Test func everyCutAndEveryChangedByteOfATextIsAValueOrAnError() throws {
+  @Test(.needs(.time)) func everyCutAndEveryChangedByteOfATextIsAValueOrAnError() throws {
     let text = Array(#"{"a":[1,-20,"x\u00e9\n",{"b":null,"c":[true,false]}],"é":"😀"}"#.utf8)
     _ = try JSONValue(parsing: text)
     for length in 0..<text.count {

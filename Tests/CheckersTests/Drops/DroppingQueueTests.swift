@@ -2,6 +2,7 @@ import Checkers
 import Environment
 import Harness
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Judging
@@ -138,7 +139,7 @@ private struct DroppingQueue {
     .test(DropPolicy(maxLength: 4), autoAck: true, transient: true),
   ]
 
-  @Test(arguments: DroppingQueueTests.allowances, [false, true])
+  @Test(.needs(.time), arguments: DroppingQueueTests.allowances, [false, true])
   func onlyTheUnexplainedDropIsALoss(allowance: QueueAllowance, lies: Bool) throws {
     var criteria = Story.criteria
     criteria.allowances = [allowance]

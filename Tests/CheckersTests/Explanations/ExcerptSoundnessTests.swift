@@ -2,6 +2,7 @@ import Environment
 import Foundation
 import Harness
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Checkers
@@ -25,7 +26,7 @@ import Testing
     return guarantee != .queueLifecycle
   }
 
-  @Test(arguments: 0..<2 as Range<UInt64>) func partsOfLegalHistoriesAreLegal(
+  @Test(.needs(.time), arguments: 0..<2 as Range<UInt64>) func partsOfLegalHistoriesAreLegal(
     part: UInt64
   ) throws {
     var held: [Guarantee: Int] = [:]

@@ -6,6 +6,7 @@ import Harness
 import HistoryFormats
 import MemoryHistories
 import Operations
+import TestNeeds
 import Testing
 
 /// What is kept of small histories, and what is not.
@@ -193,7 +194,7 @@ import Testing
   }
 
   /// Long histories pass through bounded memory: companions that are not needed are forgotten.
-  @Test func manyMessagesPass() throws {
+  @Test(.needs(.time)) func manyMessagesPass() throws {
     var story = Story()
     story.consume(prefetch: 0)
     for number in 0..<12_000 {
@@ -225,7 +226,7 @@ import Testing
   }
 
   /// What a consumer holds may have been published long before it was delivered.
-  @Test func whatWaitedLongIsFound() throws {
+  @Test(.needs(.time)) func whatWaitedLongIsFound() throws {
     var story = Story()
     let waiting = (0..<9_000).map { _ in story.publish() }
     story.consume(prefetch: 1)

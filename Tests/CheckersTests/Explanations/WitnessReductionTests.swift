@@ -9,12 +9,13 @@ import HistoryFormats
 import MemoryHistories
 import Mutations
 import Operations
+import TestNeeds
 import Testing
 
 @testable import CheckerModels
 
 /// What is left of a wrong history shows the same wrong, and needs every message that is left.
-@Suite struct WitnessReductionTests {
+@Suite(.needs(.time)) struct WitnessReductionTests {
   /// How many wrong histories are reduced; `STOAT_REDUCTIONS` sets it.
   static let histories =
     ProcessInfo.processInfo.environment["STOAT_REDUCTIONS"].flatMap(UInt64.init) ?? 400

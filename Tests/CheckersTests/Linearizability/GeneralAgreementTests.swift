@@ -1,4 +1,5 @@
 import Environment
+import TestNeeds
 import Testing
 
 @testable import Checkers
@@ -8,7 +9,7 @@ import Testing
 /// The pass over queues against the general search.
 @Suite struct GeneralAgreementTests {
   /// The general search knows nothing of queues but the model, the pass nothing of searching.
-  @Test func theSearchAgreesWithThePassAboutQueues() throws {
+  @Test(.needs(.time)) func theSearchAgreesWithThePassAboutQueues() throws {
     var (good, bad) = (0, 0)
     for seed in 0..<600 as Range<UInt64> {
       let (operations, values) = RandomQueueOperations.any(

@@ -4,6 +4,7 @@ import Harness
 @testable import Judging
 @testable import Stories
 import Operations
+import TestNeeds
 import Testing
 
 @testable import CheckerModels
@@ -348,7 +349,7 @@ import Testing
   // MARK: - Histories and operations
 
   /// The checker says the same of a history as the passes say of the operations in it.
-  @Test func historiesAreReadAsTheirOperations() throws {
+  @Test(.needs(.time)) func historiesAreReadAsTheirOperations() throws {
     let shapes = [
       RandomQueueOperations.Shape(operations: 12, batches: 2),
       .init(operations: 30, clients: 3, crashes: 9, batches: 3),

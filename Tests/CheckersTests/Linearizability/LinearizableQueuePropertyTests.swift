@@ -1,6 +1,7 @@
 import Checkers
 import Environment
 import Foundation
+import TestNeeds
 import Testing
 
 @testable import CheckerModels
@@ -29,8 +30,9 @@ import Testing
   }
 
   /// Small histories in two parts that run side by side.
-  @Test(arguments: 0..<2 as Range<UInt64>) func smallHistoriesAgreeWithASearch(part: UInt64) throws
-  {
+  @Test(.needs(.time), arguments: 0..<2 as Range<UInt64>) func smallHistoriesAgreeWithASearch(
+    part: UInt64
+  ) throws {
     var fifo = Tally()
     var bag = Tally()
     let count = Self.histories / 2
@@ -73,7 +75,7 @@ import Testing
   }
 
   /// Where a crashed get may give back what it took, nothing legal may be called wrong.
-  @Test func whatComesBackAccusesNobody() throws {
+  @Test(.needs(.time)) func whatComesBackAccusesNobody() throws {
     var (legal, wrong) = (0, 0)
     for seed in Sample.seeds(0..<max(20_000, Self.histories / 10)) {
       let shape = Shape(operations: 10, clients: 3, crashes: 5, givesBack: true)
@@ -97,12 +99,15 @@ import Testing
     #expect(legal > 5000 && wrong > 5000)
   }
 
-  @Test(arguments: [
-    Shape(operations: 3000, clients: 5, crashes: 0), Shape(operations: 3000, clients: 20),
-    Shape(operations: 2000, clients: 50, crashes: 100),
-    Shape(operations: 2000, clients: 10, crashes: 20, batches: 10),
-    Shape(operations: 2000, clients: 10, crashes: 30, isOrdered: false),
-  ]) func longHistoriesAgreeWithTheDefinitions(shape: Shape) throws {
+  @Test(
+    .needs(.time),
+    arguments: [
+      Shape(operations: 3000, clients: 5, crashes: 0), Shape(operations: 3000, clients: 20),
+      Shape(operations: 2000, clients: 50, crashes: 100),
+      Shape(operations: 2000, clients: 10, crashes: 20, batches: 10),
+      Shape(operations: 2000, clients: 10, crashes: 30, isOrdered: false),
+    ]) func longHistoriesAgreeWithTheDefinitions(shape: Shape) throws
+  {
     var (legal, wrong) = (0, 0)
     for seed in 0..<24 as Range<UInt64> {
       let (operations, values) =

@@ -6,6 +6,7 @@ import Harness
 @testable import Stories
 import HistoryFormats
 import Operations
+import TestNeeds
 import Testing
 
 @testable import CheckerModels
@@ -16,7 +17,8 @@ import Testing
   static let histories =
     ProcessInfo.processInfo.environment["STOAT_CLEAN_HISTORIES"].flatMap(UInt64.init) ?? 2_000
 
-  @Test(arguments: 0..<2 as Range<UInt64>) func nobodyIsAccused(part: UInt64) throws {
+  @Test(.needs(.time), arguments: 0..<2 as Range<UInt64>) func nobodyIsAccused(part: UInt64) throws
+  {
     var held: [Guarantee: Int] = [:]
     let count = Self.histories / 2
     for seed in Sample.seeds((part * count)..<((part + 1) * count)) {

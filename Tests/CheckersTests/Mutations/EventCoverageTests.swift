@@ -1,6 +1,7 @@
 import Environment
 import Mutations
 import Operations
+import TestNeeds
 import Testing
 
 @testable import CheckerModels
@@ -74,7 +75,9 @@ import Testing
     return types
   }
 
-  @Test(arguments: EventType.allCases) func whatABrokerSaysIsPutWrong(type: EventType) throws {
+  @Test(.needs(.time), arguments: EventType.allCases) func whatABrokerSaysIsPutWrong(
+    type: EventType
+  ) throws {
     switch Self.row(of: type) {
     case .undetectable(let reason): #expect(!reason.isEmpty)
     case .changed(let names):

@@ -4,6 +4,7 @@ import Harness
 @testable import Judging
 @testable import Stories
 import Operations
+import TestNeeds
 import Testing
 
 @testable import CheckerModels
@@ -102,7 +103,9 @@ import Testing
     }
   }
 
-  @Test(arguments: Change.allCases) func legalChangesAccuseNobody(change: Change) throws {
+  @Test(.needs(.time), arguments: Change.allCases) func legalChangesAccuseNobody(change: Change)
+    throws
+  {
     var changed = 0
     for seed in Sample.seeds(0..<(CleanHistoryTests.histories / 4)) {
       var history = LegalBroker.makeQuirky(seed: seed).history

@@ -5,6 +5,7 @@ import Harness
 @testable import Stories
 import Mutations
 import Operations
+import TestNeeds
 import Testing
 
 @testable import CheckerModels
@@ -12,7 +13,9 @@ import Testing
 /// One wrong is done to each clean history, and must be found: under a guarantee that it breaks,
 /// with a witness that names it.
 @Suite struct MutationTests {
-  @Test(arguments: 0..<2 as Range<UInt64>) func everyWrongIsFound(part: UInt64) throws {
+  @Test(.needs(.time), arguments: 0..<2 as Range<UInt64>) func everyWrongIsFound(part: UInt64)
+    throws
+  {
     var applied = Array(repeating: 0, count: HistoryMutator.all.count)
     let count = CleanHistoryTests.histories / 2
     var mutated = 0
@@ -39,7 +42,7 @@ import Testing
   }
 
   /// All wrongs that can be done to a history, each by itself; together they break every guarantee.
-  @Test func allWrongsOfAHistoryAreFound() throws {
+  @Test(.needs(.time)) func allWrongsOfAHistoryAreFound() throws {
     var mutated = 0
     var broken: Set<Guarantee> = []
     for seed in Sample.seeds(0..<(CleanHistoryTests.histories / 10)) {
@@ -97,7 +100,7 @@ import Testing
     #expect(violated.contains(.exclusiveHold) && violated.contains(.integrity))
   }
 
-  @Test func aSeedGivesOneMutation() {
+  @Test(.needs(.time)) func aSeedGivesOneMutation() {
     for seed in 0..<50 as Range<UInt64> {
       let history = LegalBroker.makeQuirky(seed: seed).history
       for mutator in HistoryMutator.all {

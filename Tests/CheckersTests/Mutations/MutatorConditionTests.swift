@@ -3,6 +3,7 @@ import Environment
 import Harness
 import Mutations
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Stories
@@ -30,7 +31,7 @@ import Testing
     }
   }
 
-  @Test(arguments: MutatorConditions.all) func appliesWhereItsResultIsIllegal(
+  @Test(.needs(.time), arguments: MutatorConditions.all) func appliesWhereItsResultIsIllegal(
     example: Case
   ) throws {
     let mutator = try #require(HistoryMutator.all.first { $0.name == example.mutator })

@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Checkers
@@ -8,7 +9,7 @@ import Testing
 @testable import CheckerModels
 
 /// The checker against the definitions, on histories of brokers that do anything.
-@Suite struct NaiveRedeliveryTests {
+@Suite(.needs(.time)) struct NaiveRedeliveryTests {
   /// A hold is feasible by the definition of chains: in some order of the deliveries, each followed
   /// by its return, the running maximum of the beginnings is never above the running minimum of
   /// the ends.

@@ -3,6 +3,7 @@ import Environment
 import Foundation
 import Harness
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Stories
@@ -27,7 +28,7 @@ import Testing
   }
 
   /// It puts everything where it was before, which is the front of all that was never sent.
-  @Test(arguments: [LegalBroker.Letters.none, .kept])
+  @Test(.needs(.time), arguments: [LegalBroker.Letters.none, .kept])
   func theLegalBrokerIsNeverAccused(letters: LegalBroker.Letters) throws {
     var held: [Guarantee: Int] = [:]
     for seed in Sample.seeds(0..<Self.histories) {
@@ -48,7 +49,7 @@ import Testing
   }
 
   /// What it lends comes back anywhere.
-  @Test func theLendingBrokerIsNeverAccused() throws {
+  @Test(.needs(.time)) func theLendingBrokerIsNeverAccused() throws {
     var empties = 0
     for seed in Sample.seeds(0..<Self.histories) {
       let report = try check(LendingBroker.make(seed: seed), .original)
@@ -62,7 +63,7 @@ import Testing
     #expect(empties > 1000, "\(empties)")
   }
 
-  @Test(arguments: RequeuePolicy.allCases)
+  @Test(.needs(.time), arguments: RequeuePolicy.allCases)
   func aBrokerThatTakesBackIsNeverAccused(policy: RequeuePolicy) throws {
     var held: [Guarantee: Int] = [:]
     for seed in Sample.seeds(0..<Self.histories) {
@@ -91,6 +92,7 @@ import Testing
   }
 
   @Test(
+    .needs(.time),
     arguments: [
       (ReturningBroker.Defect.deaf, Guarantee.emptyWhileReady), (.repeating, .feasibleChains),
       (.jumping, .requeuePosition), (.resurrecting, .exactlyOnceEffect),
@@ -114,7 +116,7 @@ import Testing
   }
 
   /// A policy is told from the others.
-  @Test func anotherPolicyIsFound() throws {
+  @Test(.needs(.time)) func anotherPolicyIsFound() throws {
     for (actual, claimed) in [
       (RequeuePolicy.back, RequeuePolicy.original), (.back, .front), (.original, .back),
       (.front, .back),

@@ -4,6 +4,7 @@ import Harness
 import HistoryFormats
 import Operations
 import Scans
+import TestNeeds
 import Testing
 
 @testable import CheckerModels
@@ -131,7 +132,7 @@ import Testing
 
   /// Replicas lose messages, and some final reads end early. A true loss is a confirmed message
   /// that some replica lacks.
-  @Test func theAccountNamesTheTrueLosses() throws {
+  @Test(.needs(.time)) func theAccountNamesTheTrueLosses() throws {
     var (lateLosses, openLosses) = (0, 0)
     for seed in 0..<UInt64(2_000) {
       var draws = SeededGenerator(seed: seed, stream: 3)
@@ -168,7 +169,7 @@ import Testing
     #expect(lateLosses > 20 && openLosses > 20)
   }
 
-  @Test func itAgreesWithBruteForce() {
+  @Test(.needs(.time)) func itAgreesWithBruteForce() {
     var counts: [Guarantee: Int] = [:]
     for seed in 0..<UInt64(10_000) {
       var draws = SeededGenerator(seed: seed, stream: 2)

@@ -1,12 +1,13 @@
 import Environment
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Agent
 
 /// What an agent knows of what an earlier one has begun.
-@Suite struct JournalTests {
+@Suite(.needs(.processes)) struct JournalTests {
   private let scratch: ScratchDirectory
   private var path: String { scratch.file("journal") }
 

@@ -1,13 +1,14 @@
 import Environment
 import Glibc
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Agent
 
 /// How agents begin and end.
-@Suite(.timeLimit(.minutes(5))) struct LifeTests {
+@Suite(.needs(.processes), .timeLimit(.minutes(5))) struct LifeTests {
   private let scratch: ScratchDirectory
   private let token = "life-\(UInt64.random(in: 0 ... .max))"
 

@@ -1,12 +1,13 @@
 import Environment
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Agent
 
 /// Many requests over one connection.
-@Suite(.timeLimit(.minutes(5))) struct LoadTests {
+@Suite(.needs(.processes), .timeLimit(.minutes(5))) struct LoadTests {
   private let scratch: ScratchDirectory
   private let host: AgentHost
 

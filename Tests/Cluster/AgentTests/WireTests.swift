@@ -1,12 +1,13 @@
 import Environment
 import Glibc
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Agent
 
 /// The form in bytes of what is asked and answered.
-@Suite struct WireTests {
+@Suite(.needs(.processes)) struct WireTests {
   @Test(arguments: 0..<50 as Range<UInt64>) func roundTrips(seed: UInt64) throws {
     var samples = Samples(seed: seed)
     for request in samples.requests() {
@@ -58,7 +59,7 @@ import Testing
 }
 
 /// Messages in frames.
-@Suite struct FrameTests {
+@Suite(.needs(.processes)) struct FrameTests {
   private func sent(_ messages: [Message]) -> [UInt8] {
     var outbox = Outbox()
     for message in messages { outbox.add(message) }
@@ -115,7 +116,7 @@ import Testing
 }
 
 /// The greeting, whatever was printed before it.
-@Suite struct GreetingTests {
+@Suite(.needs(.processes)) struct GreetingTests {
   private let greeting = Greeting(protocolVersion: 7, program: "1.2.3")
 
   @Test(arguments: ["", "Welcome!\r\n\u{1B}[0m", "\0stoat-node age\0\0stoat"])

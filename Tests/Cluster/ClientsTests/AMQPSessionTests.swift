@@ -7,12 +7,13 @@ import Operations
 import Sessions
 import Locks
 import SystemControl
+import TestNeeds
 import Testing
 
 @testable import Clients
 
 /// The shell around the session machine; what it does with a real broker, the cluster tests show.
-@Suite struct AMQPSessionTests {
+@Suite(.needs(.rabbitMQ)) struct AMQPSessionTests {
   private final class Reports: Sendable {
     private let all = Lock<[SessionEvent]>([])
     var events: [SessionEvent] { all.withLock { $0 } }

@@ -1,5 +1,6 @@
 import TestClusters
+import TestNeeds
 import Testing
 
 /// Parent of the suites that need a RabbitMQ node, so that they share one boot.
-@Suite(SharedCluster(nodes: 1)) struct LiveBrokerTests {}
+@Suite(.needs(.rabbitMQ), SharedCluster(nodes: 1)) struct LiveBrokerTests {}

@@ -2,11 +2,12 @@ import ClientLogic
 import Locks
 import NIOCore
 import NIOPosix
+import TestNeeds
 import Testing
 
 @testable import Clients
 
-@Suite struct TaskSessionTests {
+@Suite(.needs(.rabbitMQ)) struct TaskSessionTests {
   private final class UnansweredSession: BrokerSession, Sendable {
     let calls = Lock<[String]>([])
 

@@ -1,10 +1,11 @@
 import DiskControl
 import Glibc
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
-@Suite struct DiskFaultTests {
+@Suite(.needs(.processes, .fuse)) struct DiskFaultTests {
   @Test(arguments: [
     DiskCommand.freeze, .powerLoss(tearSeed: nil), .powerLoss(tearSeed: .max), .full,
     .slow(sync: .milliseconds(1500), write: .zero), .error(.writes), .error(.reads), .clear(nil),

@@ -3,10 +3,11 @@ import DiskControl
 import Environment
 import Glibc
 import Hosts
+import TestNeeds
 import Testing
 
 /// Random system calls and power losses on the mounted file system and on `DiskModel`.
-@Suite struct DiskModelTests {
+@Suite(.needs(.processes, .fuse)) struct DiskModelTests {
   private static let seeds =
     getenv("STOAT_DISK_SEEDS").flatMap { UInt64(String(cString: $0)) } ?? 10
 

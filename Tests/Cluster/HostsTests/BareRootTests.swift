@@ -4,12 +4,12 @@ import Glibc
 import Hosts
 import Relays
 import Sockets
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The program that is copied to hosts needs nothing of theirs: it runs where nothing else is.
-@Suite(.enabled(if: geteuid() == 0, "chroot needs root: run the tests as root, as CI does"))
-struct BareRootTests {
+@Suite(.needs(.processes, .root)) struct BareRootTests {
   private let host = LocalHost()
 
   /// A directory that holds the program and nothing else.

@@ -1,9 +1,10 @@
 import Environment
 import Hosts
+import TestNeeds
 import Testing
 
 /// Commands on every kind of host.
-@Suite struct CommandTests {
+@Suite(.needs(.processes)) struct CommandTests {
   private let timeout = Duration.seconds(60)
 
   private func shell(

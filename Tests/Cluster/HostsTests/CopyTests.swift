@@ -1,9 +1,10 @@
 import Environment
 import Hosts
+import TestNeeds
 import Testing
 
 /// Files on their way between every two kinds of hosts.
-@Suite struct CopyTests {
+@Suite(.needs(.processes)) struct CopyTests {
   private func bytes(_ count: Int) -> [UInt8] {
     var draws = SeededGenerator(seed: UInt64(count))
     let words: [UInt64] = (0...count / 8).map { _ in draws.next() }

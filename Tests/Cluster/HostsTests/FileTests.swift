@@ -1,9 +1,10 @@
 import Environment
 import Hosts
+import TestNeeds
 import Testing
 
 /// Files on every kind of host.
-@Suite struct FileTests {
+@Suite(.needs(.processes)) struct FileTests {
   @Test(arguments: everyHost) func directoriesAndFiles(host: any Host) async throws {
     try await withDirectory(on: host) { directory in
       let deep = "\(directory)/a/b/c"

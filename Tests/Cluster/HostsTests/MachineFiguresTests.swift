@@ -1,8 +1,9 @@
+import TestNeeds
 import Testing
 
 @testable import Hosts
 
-@Suite struct MachineFiguresTests {
+@Suite(.needs(.processes)) struct MachineFiguresTests {
   @Test func reading() throws {
     let stat = "cpu  100 1 20 800 5 0 4 70 9 9\ncpu0 1 2 3 4 5 6 7 8 9 10\n"
     let figures = try #require(MachineFigures(stat: stat, load: "2.05 1.00 0.50 1/99 1234\n"))

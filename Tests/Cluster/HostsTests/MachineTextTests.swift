@@ -1,8 +1,9 @@
+import TestNeeds
 import Testing
 
 @testable import Hosts
 
-@Suite struct MachineTextTests {
+@Suite(.needs(.processes)) struct MachineTextTests {
   @Test func release() {
     let text = "NAME=\"Debian\"\nPRETTY_NAME=\"Debian GNU/Linux 12 (bookworm)\"\nID=debian\n"
     #expect(MachineText.release(text) == "Debian GNU/Linux 12 (bookworm)")

@@ -1,8 +1,9 @@
+import TestNeeds
 import Testing
 
 @testable import Hosts
 
-@Suite struct ProcessStatusTests {
+@Suite(.needs(.processes)) struct ProcessStatusTests {
   private let rest = " 1 0 -1 4194560 1 2 3 4 5 6 7 8 20 0 1 0 4711 8 9"
 
   @Test func nameMayContainAnything() throws {

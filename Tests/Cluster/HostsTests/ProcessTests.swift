@@ -1,10 +1,11 @@
 import Environment
 import Glibc
 import Hosts
+import TestNeeds
 import Testing
 
 /// Daemons on every kind of host.
-@Suite struct ProcessTests {
+@Suite(.needs(.processes)) struct ProcessTests {
   private let token = "test-\(UInt64.random(in: 0 ... .max))"
 
   private func daemon(_ script: String, in directory: String) -> Daemon {

@@ -1,11 +1,12 @@
 import Environment
 import Glibc
+import TestNeeds
 import Testing
 
 @testable import Hosts
 
 /// Addresses and connections on every kind of host.
-@Suite struct SocketTests {
+@Suite(.needs(.processes)) struct SocketTests {
   /// A port at which nobody listens now; others may take it, so the tests try several. Tests that
   /// are done at the same time, on one machine, begin at ports of their own.
   private func claimSomePort(
@@ -112,7 +113,7 @@ import Testing
 }
 
 /// What only the machine of the controller says of its sockets.
-@Suite struct SocketTableTests {
+@Suite(.needs(.processes)) struct SocketTableTests {
   private let host = LocalHost()
 
   @Test func whoListens() async throws {

@@ -1,9 +1,10 @@
 import Glibc
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
-@Suite struct TextInputTests {
+@Suite(.needs(.processes)) struct TextInputTests {
   @Test func aFileIsDecodedUpToItsLimit() throws {
     let scratch = try ScratchDirectory()
     let path = try scratch.write("a.yaml", "\u{FEFF}a\r\n")

@@ -4,6 +4,7 @@ import Environment
 import Harness
 import Judging
 import Operations
+import TestNeeds
 import Testing
 
 @testable import RecordingProxy
@@ -35,7 +36,9 @@ import Testing
   }
 
   /// Even seeds lose nothing.
-  @Test(arguments: 1...30 as ClosedRange<UInt64>) func itFindsWhatWasPlanted(seed: UInt64) throws {
+  @Test(.needs(.time), arguments: 1...30 as ClosedRange<UInt64>) func itFindsWhatWasPlanted(
+    seed: UInt64
+  ) throws {
     var random = SeededGenerator(seed: seed)
     let talk = try conversation()
     talk.migrate(hasOwnClients: seed % 3 == 0)

@@ -1,9 +1,10 @@
 import Environment
 import Glibc
 import Relays
+import TestNeeds
 import Testing
 
-@Suite struct BackpressureTests {
+@Suite(.needs(.processes)) struct BackpressureTests {
   /// Sends until nothing more is taken for half a second, and returns how much was.
   private func fill(_ plug: Plug) async throws -> Int {
     let chunk = [UInt8](repeating: 7, count: 1 << 16)

@@ -2,9 +2,10 @@ import Environment
 import Glibc
 import Relays
 import Sockets
+import TestNeeds
 import Testing
 
-@Suite struct ConnectTests {
+@Suite(.needs(.processes)) struct ConnectTests {
   private static let cuts: [[Direction]] = [Line.both, [Line.there], [Line.back]]
 
   @Test(arguments: cuts) func aConnectDuringACutHangsAndCompletesAfterTheHeal(

@@ -1,11 +1,12 @@
 import Environment
 import Glibc
 import Hosts
+import TestNeeds
 import Testing
 
 @testable import Relays
 
-@Suite struct ControlTests {
+@Suite(.needs(.processes)) struct ControlTests {
   @Test func theSocketIsPrivateAndGoneAfterShutdown() async throws {
     let relay = try RelayFixture()
     var status = stat()

@@ -1,8 +1,9 @@
 import Environment
 import Relays
+import TestNeeds
 import Testing
 
-@Suite struct CutTableTests {
+@Suite(.needs(.processes)) struct CutTableTests {
   private let there = Direction(from: "n1", to: "n2")
   private let start = Instant(nanoseconds: 1_000_000_000)
 

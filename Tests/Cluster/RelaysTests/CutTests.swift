@@ -1,9 +1,10 @@
 import Environment
 import Glibc
 import Relays
+import TestNeeds
 import Testing
 
-@Suite struct CutTests {
+@Suite(.needs(.processes)) struct CutTests {
   @Test func aCutStallsBothWaysAndResetsNothing() async throws {
     let line = try await Line()
     #expect(try await line.carriesBothWays())

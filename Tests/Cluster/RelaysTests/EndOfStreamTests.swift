@@ -1,9 +1,10 @@
 import Environment
 import Glibc
 import Relays
+import TestNeeds
 import Testing
 
-@Suite struct EndOfStreamTests {
+@Suite(.needs(.processes)) struct EndOfStreamTests {
   @Test func onAnOpenLinkAnOrderlyEndPassesAndLeavesTheOtherWayOpen() async throws {
     let line = try await Line()
     try await line.client.sendAll("last words")

@@ -2,9 +2,10 @@ import Environment
 import Glibc
 import Relays
 import Sockets
+import TestNeeds
 import Testing
 
-@Suite struct EpmdFilterTests {
+@Suite(.needs(.processes)) struct EpmdFilterTests {
   private func pass(_ bytes: [UInt8], through filter: EpmdFilter, pieces: Int) -> [UInt8]? {
     var filter = filter
     var passed: [UInt8] = []
@@ -49,7 +50,7 @@ import Testing
   }
 }
 
-@Suite struct EpmdLinkTests {
+@Suite(.needs(.processes)) struct EpmdLinkTests {
   private let request: [UInt8] = [0, 3, 122, 114, 49]
 
   private func start() async throws -> (relay: RelayFixture, epmd: Outlet, listen: TCPEndpoint) {

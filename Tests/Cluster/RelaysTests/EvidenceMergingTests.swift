@@ -1,10 +1,11 @@
 import Environment
+import TestNeeds
 import Testing
 
 @testable import Relays
 
 /// What several relays say about one direction, of which each carries a part.
-@Suite struct EvidenceMergingTests {
+@Suite(.needs(.processes)) struct EvidenceMergingTests {
   private let way = Direction(from: "n1", to: "n2")
 
   private func evidence(

@@ -1,9 +1,10 @@
 import Environment
+import TestNeeds
 import Testing
 
 @testable import Relays
 
-@Suite struct FlowBufferTests {
+@Suite(.needs(.processes)) struct FlowBufferTests {
   /// Puts the next numbers into the buffer, as many as `wanted` or as have space in one piece.
   private func put(_ wanted: Int, _ next: inout Int, into buffer: inout FlowBuffer) {
     let space = buffer.space

@@ -1,9 +1,10 @@
 import Environment
 import Glibc
 import Relays
+import TestNeeds
 import Testing
 
-@Suite struct IntegrityTests {
+@Suite(.needs(.processes)) struct IntegrityTests {
   static let total = 12 << 20
 
   /// Sends `total` bytes drawn from `seed`, in pieces of drawn sizes.

@@ -1,8 +1,9 @@
 import Environment
 import Relays
+import TestNeeds
 import Testing
 
-@Suite struct LinkShapeTests {
+@Suite(.needs(.processes)) struct LinkShapeTests {
   @Test(arguments: [
     "delay-us=200000", "delay-us=60000000 jitter-us=60000000", "jitter-us=1",
     "bytes-per-second=1000", "bytes-per-second=1000000000", "stall-every-us=2000 stall-for-us=1000",

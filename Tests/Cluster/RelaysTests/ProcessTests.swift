@@ -4,6 +4,7 @@ import Hosts
 import Relays
 import Locks
 import Sockets
+import TestNeeds
 import Testing
 
 /// A process that a test started; ended by its id when the test is over.
@@ -66,7 +67,7 @@ func text(of path: String) throws -> String {
   }
 }
 
-@Suite struct ProcessTests {
+@Suite(.needs(.processes)) struct ProcessTests {
   @Test func theRelaySurvivesItsController() async throws {
     let folder = try ScratchFolder()
     let path = "\(folder.path)/relay.sock"

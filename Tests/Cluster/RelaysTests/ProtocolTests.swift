@@ -1,10 +1,11 @@
 import Environment
 import Sockets
+import TestNeeds
 import Testing
 
 @testable import Relays
 
-@Suite struct ProtocolTests {
+@Suite(.needs(.processes)) struct ProtocolTests {
   private static let link = RelayLink(
     name: "n1-n2", direction: Line.there, listen: TCPEndpoint(127, 9, 1, 2, port: 4000),
     target: .loopback(port: 5000))
@@ -147,7 +148,7 @@ import Testing
   }
 }
 
-@Suite struct TopologyTests {
+@Suite(.needs(.processes)) struct TopologyTests {
   private func cluster(_ epmd: UInt16?) throws -> NetworkTopology {
     try NetworkTopology.cluster(
       run: 7,
@@ -203,7 +204,7 @@ import Testing
   }
 }
 
-@Suite struct EndpointTests {
+@Suite(.needs(.processes)) struct EndpointTests {
   @Test(arguments: ["127.0.0.1:0", "127.255.1.254:65535", "0.0.0.0:1"])
   func numericEndpointsAreRead(text: String) throws {
     #expect(try #require(TCPEndpoint(text)).description == text)

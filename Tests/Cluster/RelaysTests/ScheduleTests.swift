@@ -1,12 +1,13 @@
 import Environment
 import Relays
+import TestNeeds
 import Testing
 
 private func at(_ milliseconds: Int64) -> Instant {
   Instant(nanoseconds: milliseconds * 1_000_000)
 }
 
-@Suite struct ChunkScheduleTests {
+@Suite(.needs(.processes)) struct ChunkScheduleTests {
   private func schedule(_ shape: LinkShape, seed: UInt64 = 1, opening: Instant = .zero)
     -> ChunkSchedule
   {
@@ -169,7 +170,7 @@ private func at(_ milliseconds: Int64) -> Instant {
   }
 }
 
-@Suite struct StallCycleTests {
+@Suite(.needs(.processes)) struct StallCycleTests {
   @Test func stallsBeginAndEndOnTime() {
     var cycle = StallCycle(every: .seconds(10), length: .seconds(2), from: at(500))
     #expect(cycle.nextChange == at(10_500))
@@ -194,7 +195,7 @@ private func at(_ milliseconds: Int64) -> Instant {
   }
 }
 
-@Suite struct DueQueueTests {
+@Suite(.needs(.processes)) struct DueQueueTests {
   @Test func tokensComeOutInOrderAndOnce() {
     var queue = DueQueue()
     for (token, milliseconds) in [(1, 30), (2, 10), (3, 20), (4, 40)] as [(UInt64, Int64)] {

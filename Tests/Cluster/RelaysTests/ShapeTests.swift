@@ -1,9 +1,10 @@
 import Environment
 import Glibc
 import Relays
+import TestNeeds
 import Testing
 
-@Suite struct ShapeTests {
+@Suite(.needs(.processes)) struct ShapeTests {
   private let clock = MonotonicClock()
 
   private func evidence(_ line: Line, _ direction: Direction) async throws -> ShapeStatus {

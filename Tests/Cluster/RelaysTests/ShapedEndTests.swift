@@ -2,9 +2,10 @@ import Environment
 import Glibc
 import Relays
 import Sockets
+import TestNeeds
 import Testing
 
-@Suite struct ShapedEndTests {
+@Suite(.needs(.processes)) struct ShapedEndTests {
   private let clock = MonotonicClock()
   private let delay = Duration.milliseconds(400)
 
@@ -100,7 +101,7 @@ import Testing
   }
 }
 
-@Suite struct ShapedConnectTests {
+@Suite(.needs(.processes)) struct ShapedConnectTests {
   private let clock = MonotonicClock()
   private let there = Duration.milliseconds(250)
   private let back = Duration.milliseconds(150)

@@ -1,8 +1,9 @@
+import TestNeeds
 import Testing
 
 @testable import RemoteHosts
 
-struct HostSurveyTests {
+@Suite(.needs(.processes)) struct HostSurveyTests {
   private static let lines = [
     "welcome", "stoat-host:machine=Linux x86_64", "stoat-host:user=me",
     "stoat-host:connection=1.2.3.4 5 6.7.8.9 10", "stoat-host:directory=/srv/a=b",

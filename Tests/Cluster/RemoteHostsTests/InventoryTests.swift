@@ -1,12 +1,13 @@
 import CanonicalJSON
 import Foundation
 import TestSupport
+import TestNeeds
 import Testing
 import YAMLDocuments
 
 @testable import RemoteHosts
 
-struct InventoryReadingTests {
+@Suite(.needs(.processes)) struct InventoryReadingTests {
   private func read(_ yaml: String) throws(DocumentError) -> HostInventory {
     try HostInventory(yaml: yaml, file: "hosts.yaml")
   }

@@ -3,11 +3,12 @@ import Glibc
 import Hosts
 import SSH
 import TestSupport
+import TestNeeds
 import Testing
 
 @testable import RemoteHosts
 
-struct ReachedHostsTests {
+@Suite(.needs(.processes)) struct ReachedHostsTests {
   @Test func hostsGetTheirProgramOnceAndDoWhatTheyAreAsked() async throws {
     let some = try await SeveralHosts()
     let hosts = try await some.reached()

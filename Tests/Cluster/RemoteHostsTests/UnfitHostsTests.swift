@@ -1,24 +1,25 @@
 import Environment
 import Hosts
 import RemoteHosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Hosts that cannot be used: the error says which one and what to do, and the others are left.
-@Suite struct UnfitHostsTests {
+@Suite(.needs(.processes)) struct UnfitHostsTests {
   private func refusal(_ some: SeveralHosts) async throws -> String {
     let failure = await #expect(throws: SystemFailure.self) { try await some.reached() }
     #expect(await eventually { some.servers.allSatisfy { $0.connections().isEmpty } })
     return "\(try #require(failure))"
   }
 
-  @Test func aDirectoryFromWhichNothingRuns() async throws {
+  @Test(.needs(.root)) func aDirectoryFromWhichNothingRuns() async throws {
     let text = try await refusal(SeveralHosts(2, mount: "noexec"))
     #expect(
       text.hasPrefix("host a: cannot execute programs in ") && text.contains("noexec"), "\(text)")
   }
 
-  @Test func aFullDisk() async throws {
+  @Test(.needs(.root)) func aFullDisk() async throws {
     let text = try await refusal(SeveralHosts(2, mount: "size=1m"))
     #expect(text.hasPrefix("host a: could not write stoat-node to "), "\(text)")
     #expect(text.contains("MB of free space"), "\(text)")

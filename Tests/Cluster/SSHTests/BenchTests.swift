@@ -2,12 +2,13 @@ import Environment
 import Glibc
 import Hosts
 import SSH
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Our sessions and OpenSSH's programs do the same in turns. scripts/bench/ssh asks for many rounds
 /// and shows what they took; otherwise one small round shows that both do it.
-@Suite("Beside OpenSSH", .serialized)
+@Suite("Beside OpenSSH", .needs(.processes), .serialized)
 struct BenchTests {
   private static let rounds = getenv("STOAT_SSH_ROUNDS").flatMap { Int(String(cString: $0)) }
 

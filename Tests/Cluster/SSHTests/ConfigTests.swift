@@ -2,10 +2,11 @@ import Environment
 import Glibc
 import Hosts
 import SSH
+import TestNeeds
 import TestSupport
 import Testing
 
-@Suite("Destinations")
+@Suite("Destinations", .needs(.processes))
 struct DestinationTests {
   @Test(
     "What people write is read",
@@ -34,7 +35,7 @@ struct DestinationTests {
   }
 }
 
-@Suite("The configuration of ssh")
+@Suite("The configuration of ssh", .needs(.processes))
 struct ConfigTests {
   private let scratch: ScratchDirectory
 

@@ -1,10 +1,11 @@
 import Environment
 import Hosts
 import SSH
+import TestNeeds
 import TestSupport
 import Testing
 
-@Suite("Keys of hosts")
+@Suite("Keys of hosts", .needs(.processes))
 struct HostKeyTests {
   private let server: SSHServer
   private var options: SSHOptions

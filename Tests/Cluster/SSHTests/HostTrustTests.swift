@@ -1,10 +1,11 @@
 import Environment
 import Hosts
 import SSH
+import TestNeeds
 import TestSupport
 import Testing
 
-@Suite("Configured trust in host keys")
+@Suite("Configured trust in host keys", .needs(.processes))
 struct HostTrustTests {
   private let server: SSHServer
   private let hostKey: String

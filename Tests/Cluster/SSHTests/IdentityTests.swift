@@ -2,10 +2,11 @@ import Environment
 import Glibc
 import Hosts
 import SSH
+import TestNeeds
 import TestSupport
 import Testing
 
-@Suite("Agent identities and user certificates")
+@Suite("Agent identities and user certificates", .needs(.processes))
 struct IdentityTests {
   private let server: SSHServer
 

@@ -3,10 +3,11 @@ import Glibc
 import Hosts
 import Locks
 import SSH
+import TestNeeds
 import TestSupport
 import Testing
 
-@Suite("Logging in")
+@Suite("Logging in", .needs(.processes))
 struct LoginTests {
   private let server: SSHServer
   private var options: SSHOptions

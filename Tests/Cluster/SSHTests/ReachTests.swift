@@ -2,10 +2,11 @@ import Environment
 import Glibc
 import Hosts
 import SSH
+import TestNeeds
 import TestSupport
 import Testing
 
-@Suite("Reaching hosts")
+@Suite("Reaching hosts", .needs(.processes))
 struct ReachTests {
   private static let address = "127.0.0.3"
 
@@ -123,7 +124,7 @@ struct ReachTests {
   }
 }
 
-@Suite("Through other hosts")
+@Suite("Through other hosts", .needs(.processes))
 struct JumpTests {
   @Test("Each host on the way has its own key, user and errors", arguments: ConfigReader.allCases)
   func jump(reader: ConfigReader) async throws {

@@ -2,6 +2,7 @@ import Environment
 import Glibc
 import Hosts
 import SSH
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -44,7 +45,7 @@ func failure(
   }
 }
 
-@Suite("Commands over a session")
+@Suite("Commands over a session", .needs(.processes))
 struct SessionTests {
   /// Ends only when nobody reads it any more.
   private static let endless = "while echo; do sleep 0.1; done"

@@ -2,10 +2,11 @@ import Environment
 import Glibc
 import Hosts
 import SSH
+import TestNeeds
 import TestSupport
 import Testing
 
-@Suite("Streams of programs")
+@Suite("Streams of programs", .needs(.processes))
 struct StreamTests {
   /// In bytes; a soak asks for more.
   private static let size =

@@ -1,9 +1,10 @@
 import Glibc
 import Hosts
 import SSH
+import TestNeeds
 import Testing
 
-@Suite("Questions at a terminal")
+@Suite("Questions at a terminal", .needs(.processes))
 struct TerminalTests {
   @Test(
     "What is typed is read and not shown",

@@ -2,12 +2,13 @@ import Environment
 import Harness
 import Operations
 import SystemControl
+import TestNeeds
 import Testing
 
 @testable import Systems
 
 /// Where a cluster is that already runs, and what its brokers can do.
-@Suite struct AttachedAddressTests {
+@Suite(.needs(.processes)) struct AttachedAddressTests {
   @Test func whatIsLeftOutHasTheBrokersDefaults() throws {
     let address = try AttachedAddress(parsing: "amqp://host")
     #expect(address.host == "host")

@@ -3,13 +3,14 @@ import Harness
 import Hosts
 import Operations
 import SystemControl
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Systems
 
 /// Attaching from a host that has no machine: whatever the system does there goes through `Host`.
-@Suite struct AttachedSystemTests {
+@Suite(.needs(.processes)) struct AttachedSystemTests {
   private let clock = LeapingClock()
   private let journal = RecordingJournal()
   private let host: ScriptedHost

@@ -1,8 +1,9 @@
+import TestNeeds
 import Testing
 
 @testable import Systems
 
-@Suite struct DiskMountsTests {
+@Suite(.needs(.processes)) struct DiskMountsTests {
   @Test func onlyOwnMountsAreListedAndTheirPathsUnescaped() {
     let table = #"""
       /dev/sda1 / ext4 rw 0 0

@@ -1,9 +1,10 @@
 import Environment
+import TestNeeds
 import Testing
 
 @testable import Systems
 
-@Suite struct ErlangCompatibilityTests {
+@Suite(.needs(.processes)) struct ErlangCompatibilityTests {
   @Test(arguments: [
     ("3.8.9", "23.2.6", "supported"), ("3.10.8", "25.2.3", "supported"),
     ("3.13.7", "26.2.5.9", "supported"), ("4.0.5", "27.3.4.1", "supported"),

@@ -2,9 +2,10 @@ import Coverage
 import Harness
 import LogScans
 import Systems
+import TestNeeds
 import Testing
 
-@Suite struct LogSituationsTests {
+@Suite(.needs(.processes)) struct LogSituationsTests {
   private func tally(_ lines: [String]) -> [String] {
     var logs = RabbitMQLogSituations()
     let text = lines.map { "2026-12-01 13:27:18.123456+00:00 \($0)\n" }.joined()

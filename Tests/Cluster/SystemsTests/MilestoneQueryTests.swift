@@ -1,10 +1,11 @@
 import Harness
 import SystemControl
+import TestNeeds
 import Testing
 
 @testable import Systems
 
-@Suite struct MilestoneQueryTests {
+@Suite(.needs(.processes)) struct MilestoneQueryTests {
   private let query = MilestoneQuery(queues: ["q"])
 
   @Test(

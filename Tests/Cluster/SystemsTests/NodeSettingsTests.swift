@@ -1,9 +1,10 @@
 import Environment
+import TestNeeds
 import Testing
 
 @testable import Systems
 
-@Suite struct NodeSettingsTests {
+@Suite(.needs(.processes)) struct NodeSettingsTests {
   private func settings(_ lines: [String]) throws(SystemFailure) -> NodeSettings {
     try NodeSettings(lines, of: "n2", partitionHandling: "ignore", netTickSeconds: 5)
   }

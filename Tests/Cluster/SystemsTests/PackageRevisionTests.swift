@@ -1,9 +1,10 @@
 import Hosts
+import TestNeeds
 import Testing
 
 @testable import Systems
 
-@Suite struct PackageRevisionTests {
+@Suite(.needs(.processes)) struct PackageRevisionTests {
   @Test(arguments: [
     ("rabbitmq-server: /bin/x\n", "rabbitmq-server"), ("erlang:amd64: /bin/x\n", "erlang:amd64"),
     ("a, b: /bin/x\n", nil), ("diversion by a from: /bin/x\na: /bin/x\n", nil), ("", nil),

@@ -1,10 +1,11 @@
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Systems
 
 /// Only the processes that died with a killed one are left out of a node's crash reports.
-@Suite struct ProcessKillsTests {
+@Suite(.needs(.processes)) struct ProcessKillsTests {
   @Test(arguments: [
     ("10.5", 1, "exit: killed", true), ("09.9", 1, "exit: killed", false),
     ("11.1", 1, "exit: killed", false), ("10.5", 2, "exit: killed", false),

@@ -3,11 +3,12 @@ import Environment
 import Harness
 import Operations
 import SystemControl
+import TestNeeds
 import Testing
 
 @testable import Systems
 
-@Suite struct QueueQueryTests {
+@Suite(.needs(.processes)) struct QueueQueryTests {
   private let layout = RabbitMQLayout(
     NodeLayout(octet: 1, nodeCount: 3, directory: "/run"))
   private let query = QueueQuery(names: ["plain", "mirrored", "gone"])

@@ -3,11 +3,12 @@ import Relays
 import Operations
 import Sockets
 import SystemControl
+import TestNeeds
 import Testing
 
 @testable import Systems
 
-@Suite struct RabbitMQConfigurationTests {
+@Suite(.needs(.processes)) struct RabbitMQConfigurationTests {
   private let configuration = RabbitMQConfiguration(
     layout: RabbitMQLayout(NodeLayout(octet: 7, nodeCount: 3, directory: "/run")),
     plan: ClusterPlan(

@@ -1,10 +1,11 @@
 import LogScans
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Systems
 
-@Suite struct RabbitMQCrashReportTests {
+@Suite(.needs(.processes)) struct RabbitMQCrashReportTests {
   /// The fourth line ends the report, or belongs to another process.
   @Test(arguments: ["<0.1.0>     ancestors: [a]", "<0.2.0>     other"])
   func aCrashReportKeepsItsProcessAndReason(fourth: String) {

@@ -1,12 +1,13 @@
 import Environment
 import Harness
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Systems
 
-@Suite struct RabbitMQInstallationTests {
+@Suite(.needs(.processes)) struct RabbitMQInstallationTests {
   private let tree = FakeTree()
 
   @Test func packagedLayout() async throws {

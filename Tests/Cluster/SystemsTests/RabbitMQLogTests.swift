@@ -1,11 +1,12 @@
 import LogScans
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Systems
 
 /// What the harness finds in a node's log, and when the node wrote it.
-@Suite struct RabbitMQLogTests {
+@Suite(.needs(.processes)) struct RabbitMQLogTests {
   private static let log = """
     2026-12-01 13:27:18.123456+00:00 [info] <0.222.0> Feature flags: list of feature flags found
     2026-12-01 13:27:19.000001+01:00 [error] <0.1.0>   crasher:

@@ -1,12 +1,13 @@
 import Environment
 import Hosts
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Systems
 
 /// Questions that fail, asked by an `erl_call` that is a shell script.
-@Suite struct RabbitMQQuestionTests {
+@Suite(.needs(.processes)) struct RabbitMQQuestionTests {
   private let tree = FakeTree()
 
   /// Nodes of 4.8.0 that can be upgraded to 4.9.0.

@@ -2,12 +2,13 @@ import Environment
 import Harness
 import Operations
 import SystemControl
+import TestNeeds
 import Testing
 
 @testable import Systems
 
 /// The files, expressions and messages for a user's configuration, without a node.
-@Suite struct UserConfigurationTests {
+@Suite(.needs(.processes)) struct UserConfigurationTests {
   private func files(_ given: BrokerConfiguration) -> [String] {
     var plan = ClusterPlan(
       nodes: 3, partitionHandling: .ignore, netTick: .seconds(5), bootDeadline: .seconds(60))

@@ -1,6 +1,7 @@
 import ClientLogic
 import Environment
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Harness
@@ -171,7 +172,7 @@ import Testing
     #expect(bench.commands == [.consume(OperationID(0), queue: "q", prefetch: 5)])
   }
 
-  @Test func anUnlimitedPrefetchHoldsABoundedNumberOfMessages() {
+  @Test(.needs(.time)) func anUnlimitedPrefetchHoldsABoundedNumberOfMessages() {
     var bench = consumer(.push(prefetch: 0)) { _ in }
     for tag in 1...UInt64(Interpreter.maximumHeld + 1) {
       bench.report(.delivered(incarnation: 1, Self.receipt(tag)))

@@ -1,12 +1,13 @@
 import Environment
 import MemoryHistories
+import TestNeeds
 import Testing
 
 @testable import HistoryFormats
 @testable import Operations
 
 @Suite struct BinaryHistoryTests {
-  @Test(arguments: [1_000, 40_000, 1 << 20])
+  @Test(.needs(.time), arguments: [1_000, 40_000, 1 << 20])
   func randomHistoriesComeBack(blockBytes: Int) throws {
     var sampler = EventSampler(seed: UInt64(blockBytes))
     let history = sampler.history(events: 100_000)

@@ -1,6 +1,7 @@
 import Digests
 import Environment
 import MemoryHistories
+import TestNeeds
 import Testing
 
 @testable import HistoryFormats
@@ -68,7 +69,7 @@ import Testing
     #expect(Reading(bytes).ending?.isComplete == true)
   }
 
-  @Test func everyFlippedBitIsNoticed() throws {
+  @Test(.needs(.time)) func everyFlippedBitIsNoticed() throws {
     let (bytes, _) = try Self.file()
     for index in bytes.indices {
       for bit in 0..<8 {

@@ -1,5 +1,6 @@
 import CanonicalJSON
 import Environment
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -19,7 +20,7 @@ import Testing
   }
 
   /// Events of every kind, with every member that they can have.
-  @Test func whatIsWrittenIsDescribedAndTheReverse() throws {
+  @Test(.needs(.time)) func whatIsWrittenIsDescribedAndTheReverse() throws {
     var sampler = EventSampler(seed: 61)
     var written: Set<String> = []
     var history = sampler.orderedHistory(events: 10_000)

@@ -1,5 +1,6 @@
 import Environment
 import MemoryHistories
+import TestNeeds
 import Testing
 
 @testable import HistoryFormats
@@ -7,7 +8,7 @@ import Testing
 
 /// Payloads whose checksums are good and whose content is not.
 @Suite struct HostilePayloadTests {
-  @Test func randomPayloadsAreEventsOrErrors() {
+  @Test(.needs(.time)) func randomPayloadsAreEventsOrErrors() {
     var random = SeededGenerator(seed: 3)
     var events = 0
     var errors = 0
@@ -29,7 +30,7 @@ import Testing
     #expect(errors > 10_000)
   }
 
-  @Test func mutatedPayloadsAreEventsOrErrors() {
+  @Test(.needs(.time)) func mutatedPayloadsAreEventsOrErrors() {
     var sampler = EventSampler(seed: 4)
     var random = SeededGenerator(seed: 4)
     let payload =
@@ -50,7 +51,7 @@ import Testing
     #expect(ends == 100_000)
   }
 
-  @Test func mutatedHeadersAreHeadersOrErrors() throws {
+  @Test(.needs(.time)) func mutatedHeadersAreHeadersOrErrors() throws {
     var random = SeededGenerator(seed: 5)
     let payload = try EventSampler.header.payload
     var headers = 0

@@ -1,5 +1,6 @@
 import Environment
 import MemoryHistories
+import TestNeeds
 import Testing
 
 @testable import HistoryFormats
@@ -26,7 +27,7 @@ import Testing
     }
   }
 
-  @Test(arguments: JepsenSamples.all.indices)
+  @Test(.needs(.time), arguments: JepsenSamples.all.indices)
   func chunksMayEndAnywhere(sample: Int) throws {
     let bytes = Array(JepsenSamples.all[sample].text.utf8)
     let whole = try JepsenEntries(parsing: bytes)
@@ -120,7 +121,7 @@ import Testing
   }
 
   /// A mutated file gives entries or an error on one of its lines, wherever a chunk ends.
-  @Test(arguments: JepsenSamples.all.indices)
+  @Test(.needs(.time), arguments: JepsenSamples.all.indices)
   func mutationsAreSurvived(sample: Int) {
     var draws = SeededGenerator(seed: UInt64(sample))
     let original = Array(JepsenSamples.all[sample].text.utf8)

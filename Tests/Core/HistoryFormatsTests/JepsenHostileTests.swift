@@ -1,5 +1,6 @@
 import Environment
 import MemoryHistories
+import TestNeeds
 import Testing
 
 @testable import HistoryFormats
@@ -91,7 +92,7 @@ import Testing
     if let value = Int64(number), number != "007" { #expect(read(" ")?.first?.time == value) }
   }
 
-  @Test func columnsCountFromTheLineNotTheChunk() throws {
+  @Test(.needs(.time)) func columnsCountFromTheLineNotTheChunk() throws {
     let long = String(repeating: "{:process :nemesis :type :info :f :x} ", count: 60_000)
     var parts = JepsenParts()
     var found: JepsenError?
@@ -154,7 +155,7 @@ import Testing
     }
   }
 
-  @Test func changedBytesAreSurvived() {
+  @Test(.needs(.time)) func changedBytesAreSurvived() {
     var draws = SeededGenerator(seed: 77)
     var errors = 0
     for _ in 0..<5_000 {
@@ -167,7 +168,7 @@ import Testing
     #expect(errors > 2_500)
   }
 
-  @Test func garbageIsSurvived() {
+  @Test(.needs(.time)) func garbageIsSurvived() {
     var draws = SeededGenerator(seed: 78)
     let pieces = ["{", "}", "[", ":f ", ":process 1 ", ":type :ok ", "\"", "#_", "#", "\\", ";\n"]
     var errors = 0

@@ -1,5 +1,6 @@
 import Environment
 import MemoryHistories
+import TestNeeds
 import Testing
 
 @testable import HistoryFormats
@@ -81,7 +82,7 @@ struct JepsenSampler {
 }
 
 @Suite struct JepsenRoundTripTests {
-  @Test(arguments: [true, false])
+  @Test(.needs(.time), arguments: [true, false])
   func randomHistoriesComeBack(isNumbered: Bool) throws {
     for seed in 0..<2_000 as Range<UInt64> {
       var sampler = JepsenSampler(seed: seed)

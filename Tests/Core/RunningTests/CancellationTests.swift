@@ -3,6 +3,7 @@ import Harness
 import Operations
 import Simulator
 import SystemControl
+import TestNeeds
 import Testing
 import VirtualWorld
 
@@ -25,7 +26,9 @@ import VirtualWorld
     return (outcome, run.executor.now)
   }
 
-  @Test(arguments: [5, 31, 33]) func aRunThatIsStoppedEndsAtOnce(after seconds: Int) throws {
+  @Test(.needs(.time), arguments: [5, 31, 33]) func aRunThatIsStoppedEndsAtOnce(after seconds: Int)
+    throws
+  {
     let (outcome, ended) = try stop(
       RunSamples.plan(), after: .seconds(seconds),
       script: .with { script in

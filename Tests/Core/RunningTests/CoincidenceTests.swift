@@ -2,6 +2,7 @@ import Environment
 import Harness
 import Operations
 import Simulator
+import TestNeeds
 import Testing
 import VirtualWorld
 
@@ -23,7 +24,7 @@ import VirtualWorld
     return try #require(history.changes(of: UInt32(faults.count - 1)).last?.event)
   }
 
-  @Test func anotherPolicyThanTheWantedOneIsNoProof() throws {
+  @Test(.needs(.time)) func anotherPolicyThanTheWantedOneIsNoProof() throws {
     let event = try last(of: [.setMirroring(Self.other)]) { $0.otherPolicy = "something else" }
     #expect(event.stage == .unproved && event.detail.contains("something else"))
     #expect(event.evidence?.figure(.changedPolicies) == 0)
@@ -39,13 +40,13 @@ import VirtualWorld
   }
 
   /// That nobody can tell whether a process runs is no sign of its death.
-  @Test(arguments: [Fault.kill(n2), .stop(n2), .killHost(n2)])
+  @Test(.needs(.time), arguments: [Fault.kill(n2), .stop(n2), .killHost(n2)])
   func whatCannotBeReadIsNotGone(fault: Fault) throws {
     let event = try last(of: [fault], kinds: [.quorum]) { $0.deadAreUnreadable = true }
     #expect(event.stage == .unproved && event.detail.contains("whether n2 runs cannot be read"))
   }
 
-  @Test func oneResetVerifiesTheFault() throws {
+  @Test(.needs(.time)) func oneResetVerifiesTheFault() throws {
     let event = try last(of: [.resetClients(.all)]) { $0.resetsOnlyFirst = true }
     #expect(event.stage == .proved && event.detail.contains("0 client connections of n5"))
     #expect(event.evidence?.figure(.resetConnections, of: NodeID(1)) ?? 0 > 0)
@@ -54,6 +55,7 @@ import VirtualWorld
   }
 
   @Test(
+    .needs(.time),
     arguments: [
       (WeakShape.noJitter, LinkConditions(jitter: .milliseconds(50))),
       (.noJitter, LinkConditions(delay: .milliseconds(100), jitter: .milliseconds(50))),
@@ -71,7 +73,9 @@ import VirtualWorld
   }
 
   /// A cut of packets would end what a cut of the stream leaves alone, and the other way round.
-  @Test(arguments: [true, false]) func aCutDoesNotEndAnotherOneEarly(isStreamFirst: Bool) throws {
+  @Test(.needs(.time), arguments: [true, false]) func aCutDoesNotEndAnotherOneEarly(
+    isStreamFirst: Bool
+  ) throws {
     let faults = [isStreamFirst, !isStreamFirst].map {
       Fault.partition(.oneWay(Self.n2, onlyStream: $0))
     }
@@ -83,7 +87,7 @@ import VirtualWorld
     #expect(try last(of: [faults[0], faults[0]]).stage == .proved)
   }
 
-  @Test func everyQueueOfTheKindIsMoved() throws {
+  @Test(.needs(.time)) func everyQueueOfTheKindIsMoved() throws {
     let kinds: [QueueKind] = [.quorum, .mirrored, .quorum]
     var plan = RunSamples.plan(
       [(.seconds(2), .transferLeader(.quorum, Self.n2))], kinds: kinds, load: .seconds(20))

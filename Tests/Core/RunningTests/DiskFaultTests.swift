@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Operations
+import TestNeeds
 import Testing
 import VirtualWorld
 
@@ -46,13 +47,13 @@ import VirtualWorld
     return script
   }
 
-  @Test(arguments: cases) func anInjectedFaultIsVerified(_ example: Case) throws {
+  @Test(.needs(.time), arguments: cases) func anInjectedFaultIsVerified(_ example: Case) throws {
     let event = try lastEvent(of: example.faults)
     #expect(event.stage == .proved, "\(event.detail)")
     #expect(event.evidence?.figures.isEmpty == false)
   }
 
-  @Test(arguments: cases) func aPretendedFaultIsNoticed(_ example: Case) throws {
+  @Test(.needs(.time), arguments: cases) func aPretendedFaultIsNoticed(_ example: Case) throws {
     var script = Script()
     script.pretended = [example.method]
     let event = try lastEvent(of: example.faults, script: script)

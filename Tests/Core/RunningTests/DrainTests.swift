@@ -3,6 +3,7 @@ import Harness
 import Locks
 import Operations
 import Simulator
+import TestNeeds
 import Testing
 import VirtualWorld
 
@@ -24,7 +25,7 @@ import VirtualWorld
     try #require(try run().history.began(.drain))
   }
 
-  @Test func oneLookIsNotEnough() throws {
+  @Test(.needs(.time)) func oneLookIsNotEnough() throws {
     let begins = try drainBegins()
     // The queues count as full again right after the first look, for a moment: the proof has to
     // begin anew, with two more looks.
@@ -41,7 +42,7 @@ import VirtualWorld
   }
 
   /// What a look at an ill cluster found empty is no first half of a proof.
-  @Test func aLookAtAnIllClusterDoesNotCount() throws {
+  @Test(.needs(.time)) func aLookAtAnIllClusterDoesNotCount() throws {
     let begins = try drainBegins()
     let plain = try #require(try run().history.length(of: .drain))
     // The first of the two looks that prove it otherwise: the queues are empty by then.
@@ -74,7 +75,7 @@ import VirtualWorld
     #expect(drain >= .seconds(119), "\(drain)")
   }
 
-  @Test(arguments: [(0, false), (1, true)])
+  @Test(.needs(.time), arguments: [(0, false), (1, true)])
   func onlyTheTimeoutOfTheStuckQueueGetsTheWholeDeadline(queue: Int, waits: Bool) throws {
     var plan = RunSamples.plan(load: .seconds(10))
     plan.queues[queue].policy["consumer-timeout"] = .integer(60_000)
@@ -161,7 +162,7 @@ import VirtualWorld
 
   /// A broker that answers with zeros for a queue whose leader it cannot reach knows of no consumer
   /// either; and one that knows of others does not know who holds what.
-  @Test func zerosOfABrokerThatDoesNotSeeTheQueueAreNoProof() throws {
+  @Test(.needs(.time)) func zerosOfABrokerThatDoesNotSeeTheQueueAreNoProof() throws {
     for (consumers, words) in [(0, "counts 0 consumers"), (9, "counts 9 consumers")] {
       let history = try passive { $0.countedConsumers = consumers }
       #expect(history.told(.emptied).isEmpty && history.told(.drained).isEmpty)
@@ -188,7 +189,7 @@ import VirtualWorld
     #expect(drain >= .seconds(100), "\(drain)")
   }
 
-  @Test func whatIsNeverQuietEndsAtTheDeadline() throws {
+  @Test(.needs(.time)) func whatIsNeverQuietEndsAtTheDeadline() throws {
     let plan = RunSamples.plan(load: .seconds(10))
     let run = VirtualRun(plan, script: .with { $0.echoes = true })
     let outcome = try run.run(on: BareSystem(run.system))
@@ -196,7 +197,7 @@ import VirtualWorld
     #expect((.seconds(120) ... .seconds(121)).contains(drain), "\(drain)")
   }
 
-  @Test func aRunOfMoreThanADayEndsAsItShould() throws {
+  @Test(.needs(.time)) func aRunOfMoreThanADayEndsAsItShould() throws {
     var plan = RunSamples.plan(kinds: [.quorum], load: .seconds(30 * 3_600))
     plan.workload.settings["publish-interval-ns"] = 600_000_000_000
     let run = VirtualRun(plan)

@@ -2,6 +2,7 @@ import Environment
 import Harness
 import Operations
 import Simulator
+import TestNeeds
 import Testing
 import VirtualWorld
 
@@ -54,7 +55,7 @@ import VirtualWorld
   ]
 
   /// Mirrors that were killed after their master had confirmed messages in between.
-  @Test(arguments: [Fault.kill(.all), .killHost(.all)])
+  @Test(.needs(.time), arguments: [Fault.kill(.all), .killHost(.all)])
   func noKillWaitsForAnother(fault: Fault) throws {
     var script = Script()
     script.dying = .seconds(1)
@@ -74,7 +75,7 @@ import VirtualWorld
     return (outcome.history.changes(of: UInt32(faults.count - 1)), outcome.history)
   }
 
-  @Test(arguments: cases) func aDoneFaultIsProved(_ example: Case) throws {
+  @Test(.needs(.time), arguments: cases) func aDoneFaultIsProved(_ example: Case) throws {
     let script = Script.with { script in
       if example.method == "synchronise" { script.lackingFrom = .zero + .seconds(1) }
     }
@@ -87,7 +88,7 @@ import VirtualWorld
     #expect(!evidence.figures.isEmpty || !evidence.incarnations.isEmpty)
   }
 
-  @Test(arguments: cases) func aPretendedFaultIsNoticed(_ example: Case) throws {
+  @Test(.needs(.time), arguments: cases) func aPretendedFaultIsNoticed(_ example: Case) throws {
     let script = Script.with { script in
       script.pretended = [example.method]
       // A node that was not started never serves.
@@ -106,7 +107,7 @@ import VirtualWorld
     }
   }
 
-  @Test(arguments: cases) func aRefusedFaultSaysWhy(_ example: Case) throws {
+  @Test(.needs(.time), arguments: cases) func aRefusedFaultSaysWhy(_ example: Case) throws {
     let script = Script.with { script in
       script.refused = [example.method]
       if example.method == "synchronise" { script.lackingFrom = .zero + .seconds(1) }
@@ -116,7 +117,7 @@ import VirtualWorld
     #expect(last.stage == .failed && last.detail == "the script refuses \(example.method)")
   }
 
-  @Test(arguments: cases) func whatASystemCannotDoFails(_ example: Case) throws {
+  @Test(.needs(.time), arguments: cases) func whatASystemCannotDoFails(_ example: Case) throws {
     // The only step cannot heal an earlier one.
     let fault = example.fault.kind == .heal ? Fault.heal(nil) : example.fault
     let plan = RunSamples.plan([(.seconds(2), fault)], nodes: 5, load: .seconds(10))
@@ -127,7 +128,7 @@ import VirtualWorld
     #expect(outcome.history.began(.done) != nil, "the run goes on without it")
   }
 
-  @Test func aProbeThatFailsIsNoProof() throws {
+  @Test(.needs(.time)) func aProbeThatFailsIsNoProof() throws {
     for (fault, method, calls) in [
       (Fault.partition(.isolate(Self.n2)), "probe", 0),
       (.resetClients(Self.n2), "resetConnections", 1), (.setMirroring(Self.other), "mirroring", 1),
@@ -155,7 +156,7 @@ import VirtualWorld
     #expect(last.stage == .failed && last.detail.contains("no link between"))
   }
 
-  @Test func thereHasToBeSomethingToHeal() throws {
+  @Test(.needs(.time)) func thereHasToBeSomethingToHeal() throws {
     let (changes, _) = try outcome(of: [.heal(nil)])
     #expect(changes.last?.event.stage == .failed)
     #expect(changes.last?.event.detail.contains("nothing to heal") == true)
@@ -177,7 +178,7 @@ import VirtualWorld
   }
 
   /// While a node comes back, there is nobody yet to reset.
-  @Test func clientsThatAreNotThereYetAreResetWhenTheyCome() throws {
+  @Test(.needs(.time)) func clientsThatAreNotThereYetAreResetWhenTheyCome() throws {
     let (changes, _) = try outcome(
       of: [.resetClients(Self.n2)], script: .with { $0.clientsAreResetFrom = .zero + .seconds(6) })
     #expect(changes.map(\.event.stage) == [.began, .proved], "\(changes.last?.event.detail ?? "")")
@@ -186,7 +187,7 @@ import VirtualWorld
 
   // MARK: - Targets
 
-  @Test func targetsAreResolvedWhenTheFaultBegins() throws {
+  @Test(.needs(.time)) func targetsAreResolvedWhenTheFaultBegins() throws {
     let (changes, history) = try outcome(of: [
       .transferLeader(.quorum, Self.n2), .pause(.leader(.quorum)), .pause(.sameAs(FaultID(1))),
     ])
@@ -210,7 +211,7 @@ import VirtualWorld
     #expect(try #require(changes.first).at >= #require(history.changes(of: 2).first).at)
   }
 
-  @Test func mirrorsAreNotTheLeader() throws {
+  @Test(.needs(.time)) func mirrorsAreNotTheLeader() throws {
     for target in [FaultTarget.mirror(.mirrored), .oldestMirror(.mirrored)] {
       let (changes, _) = try outcome(of: [.pause(target)])
       let nodes = try #require(changes.last?.event.nodes)
@@ -221,7 +222,7 @@ import VirtualWorld
 
   // MARK: - Links in several hands
 
-  @Test func aWayStaysCutWhileAnotherFaultWantsItSo() throws {
+  @Test(.needs(.time)) func aWayStaysCutWhileAnotherFaultWantsItSo() throws {
     let (_, history) = try outcome(of: [
       .partition(.isolate(Self.n2)), .partition(.isolate(.node(NodeID(3)))),
       .heal(FaultID(0)), .heal(nil),
@@ -232,7 +233,7 @@ import VirtualWorld
     #expect(history.changes(of: 3).last?.event.stage == .proved)
   }
 
-  @Test func anEarlierShapeComesBackWhenALaterOneEnds() throws {
+  @Test(.needs(.time)) func anEarlierShapeComesBackWhenALaterOneEnds() throws {
     let slower = LinkConditions(delay: .milliseconds(500))
     let (changes, _) = try outcome(of: [
       .slowLinks(Self.n2, Self.slow), .slowLinks(Self.n2, slower), .heal(FaultID(1)),
@@ -244,7 +245,7 @@ import VirtualWorld
   // MARK: - Starts
 
   /// A node that another step has started already does not keep the others down.
-  @Test func aStartStartsThoseThatDoNotRun() throws {
+  @Test(.needs(.time)) func aStartStartsThoseThatDoNotRun() throws {
     let (changes, history) = try outcome(of: [
       .kill(.half), .start(.node(NodeID(1))), .start(.sameAs(FaultID(0))),
     ])
@@ -255,7 +256,7 @@ import VirtualWorld
 
   // MARK: - Triggers
 
-  @Test func aStepBeginsAtItsTime() throws {
+  @Test(.needs(.time)) func aStepBeginsAtItsTime() throws {
     let (changes, history) = try outcome(of: [.resetClients(Self.n2)])
     let load = try #require(history.began(.load))
     #expect(changes[0].at - load == .seconds(2))

@@ -2,6 +2,7 @@ import Environment
 import Harness
 import Operations
 import Scenarios
+import TestNeeds
 import Testing
 import VirtualWorld
 
@@ -23,7 +24,9 @@ import VirtualWorld
   /// The scripted cluster has no bindings, deletes or cancels; the simulator runs these.
   static let simulated = ["fan-out", "queue-churn", "consumer-churn"]
 
-  @Test(arguments: ScenarioLibrary.general.map(\.name).filter { !simulated.contains($0) })
+  @Test(
+    .needs(.time), arguments: ScenarioLibrary.general.map(\.name).filter { !simulated.contains($0) }
+  )
   func theQuorumQueueIsValid(name: String) throws {
     let scenario = try #require(ScenarioLibrary.named(name))
     let plan = try PlanOptions(scenario).plan()

@@ -2,6 +2,7 @@ import Environment
 import Harness
 import Operations
 import Scenarios
+import TestNeeds
 import Testing
 import VirtualWorld
 
@@ -34,7 +35,7 @@ import VirtualWorld
     #expect(options.plan().loadExtension == .zero)
   }
 
-  @Test func splitBrainDecidesLinearizabilityAndRecoveryAfterASlowBoot() throws {
+  @Test(.needs(.time)) func splitBrainDecidesLinearizabilityAndRecoveryAfterASlowBoot() throws {
     let plan = try PlanOptions(#require(ScenarioLibrary.named("split-brain"))).plan()
     var script = Script()
     script.boot = .seconds(40)

@@ -4,6 +4,7 @@ import HistoryFormats
 import Operations
 import Scenarios
 import Simulator
+import TestNeeds
 import Testing
 import VirtualWorld
 
@@ -12,7 +13,7 @@ import VirtualWorld
 @testable import Running
 
 /// The whole losing schedule, from the declaration of queues to the verdict, in virtual time.
-@Suite struct LosingScheduleTests {
+@Suite(.needs(.time)) struct LosingScheduleTests {
   static func plan(seed: UInt64) throws -> TestPlan {
     let scenario = try #require(ScenarioLibrary.named("losing"))
     var options = try PlanOptions(scenario)

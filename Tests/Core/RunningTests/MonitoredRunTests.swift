@@ -1,13 +1,14 @@
 import Environment
 import Harness
 import Operations
+import TestNeeds
 import Testing
 import VirtualWorld
 
 @testable import Running
 
 /// What the monitor puts into the history of a run.
-@Suite struct MonitoredRunTests {
+@Suite(.needs(.time)) struct MonitoredRunTests {
   private func run(
     _ faults: [(at: Duration, fault: Fault)], load: Duration = .seconds(40),
     _ change: (inout Script) -> Void = { _ in }

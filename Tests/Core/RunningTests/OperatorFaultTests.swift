@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Operations
+import TestNeeds
 import Testing
 import VirtualWorld
 
@@ -32,7 +33,7 @@ import VirtualWorld
     return try VirtualRun(RunSamples.plan(steps, load: .seconds(20)), script: script).run()
   }
 
-  @Test(arguments: cases)
+  @Test(.needs(.time), arguments: cases)
   func aFaultIsVerifiedAndTheClusterRecovers(faults: [Fault], method: String) throws {
     let outcome = try run(faults)
     let last = try #require(outcome.history.changes(of: UInt32(faults.count - 1)).last?.event)
@@ -42,7 +43,7 @@ import VirtualWorld
     #expect(outcome.history.told(.drained).count == 3)
   }
 
-  @Test(arguments: cases)
+  @Test(.needs(.time), arguments: cases)
   func aPretendedFaultIsNoticed(faults: [Fault], method: String) throws {
     let history = try run(faults, script: .with { $0.pretended = [method] }).history
     let stage = try #require(history.stages(of: UInt32(faults.count - 1)).last)
@@ -79,7 +80,7 @@ import VirtualWorld
     #expect(proof.isWhole && !proof.replicas.contains { $0.replica == NodeID(1) })
   }
 
-  @Test(arguments: [Fault.start(n2), .killForever(n3)])
+  @Test(.needs(.time), arguments: [Fault.start(n2), .killForever(n3)])
   func aLostNodeStaysLostAndAMajorityStays(fault: Fault) throws {
     let outcome = try run([.killForever(Self.n2), fault])
     #expect(outcome.history.stages(of: 1).last == .failed)

@@ -3,6 +3,7 @@ import Environment
 import Harness
 import Operations
 import SystemControl
+import TestNeeds
 import Testing
 import VirtualWorld
 
@@ -35,7 +36,9 @@ import VirtualWorld
     [.kill(n1), .killForever(n2)],
   ]
 
-  @Test(arguments: endingInSkip) func aStepThatDoesNotApplyIsSkipped(faults: [Fault]) throws {
+  @Test(.needs(.time), arguments: endingInSkip) func aStepThatDoesNotApplyIsSkipped(faults: [Fault])
+    throws
+  {
     let history = try VirtualRun(Self.plan(faults)).run().history
     let changes = history.changes(of: UInt32(faults.count - 1))
     #expect(changes.map(\.event.stage) == [.skipped])

@@ -2,6 +2,7 @@ import Environment
 import Harness
 import Operations
 import Simulator
+import TestNeeds
 import Testing
 import VirtualWorld
 
@@ -17,7 +18,7 @@ import VirtualWorld
     return try VirtualRun(plan, script: script).run()
   }
 
-  @Test func aQuietRunGoesThroughItsPhases() throws {
+  @Test(.needs(.time)) func aQuietRunGoesThroughItsPhases() throws {
     let outcome = try run()
     let history = outcome.history
     #expect(outcome.failure == nil && outcome.warnings == [])
@@ -105,7 +106,7 @@ import VirtualWorld
 
   // MARK: - Load and recovery
 
-  @Test func aFaultThatOutlastsTheLoadIsWaitedFor() throws {
+  @Test(.needs(.time)) func aFaultThatOutlastsTheLoadIsWaitedFor() throws {
     let plan = RunSamples.plan(
       [(.seconds(5), .kill(RunSamples.n2)), (.seconds(28), .start(RunSamples.n2))])
     let outcome = try run(plan) { $0.boot = .seconds(20) }
@@ -118,7 +119,7 @@ import VirtualWorld
     #expect(try #require(history.began(.drain)) > started, "and the drain waits")
   }
 
-  @Test func answersAreWaitedForAsLongAsAConfirmMayTake() throws {
+  @Test(.needs(.time)) func answersAreWaitedForAsLongAsAConfirmMayTake() throws {
     // Nobody mends the link: what was published in the end is answered by its own deadline.
     let plan = RunSamples.plan([(.seconds(29), .cutClients(RunSamples.n2))])
     let outcome = try run(plan)
@@ -128,7 +129,7 @@ import VirtualWorld
     #expect(doubtful)
   }
 
-  @Test func aPartitionThatStaysIsAWarningAfterTheDeadline() throws {
+  @Test(.needs(.time)) func aPartitionThatStaysIsAWarningAfterTheDeadline() throws {
     let outcome = try run { $0.partitionStays = true }
     let recovery = try #require(outcome.history.length(of: .recovery))
     #expect(recovery <= .seconds(44), "the deadline is that of cluster-recovers")
@@ -143,7 +144,7 @@ import VirtualWorld
     #expect(outcome.history.began(.done) != nil)
   }
 
-  @Test func aNodeThatHangsIsKilledAndStarted() throws {
+  @Test(.needs(.time)) func aNodeThatHangsIsKilledAndStarted() throws {
     // The start of the schedule hangs twice; the first cure is the system's own.
     let plan = RunSamples.plan(
       [(.seconds(5), .kill(RunSamples.n2)), (.seconds(10), .start(RunSamples.n2))])
@@ -162,7 +163,7 @@ import VirtualWorld
     #expect(history.told(.drained).count == 3)
   }
 
-  @Test func aNodeThatCannotBeCuredIsTold() throws {
+  @Test(.needs(.time)) func aNodeThatCannotBeCuredIsTold() throws {
     let plan = RunSamples.plan(
       [(.seconds(5), .kill(RunSamples.n2)), (.seconds(10), .start(RunSamples.n2))])
     let outcome = try run(plan) { $0.hangingBoots = [NodeID(2): 100] }
@@ -173,14 +174,14 @@ import VirtualWorld
     #expect(outcome.warnings.first?.contains("n2 does not accept clients") == true)
   }
 
-  @Test func nodesThatAreWellAreNotCured() throws {
+  @Test(.needs(.time)) func nodesThatAreWellAreNotCured() throws {
     let outcome = try run { $0.partitionStays = true }
     #expect(outcome.history.told(.bootRetried).isEmpty)
   }
 
   // MARK: - What a run says of itself
 
-  @Test func theHarnessLooksAtItself() throws {
+  @Test(.needs(.time)) func theHarnessLooksAtItself() throws {
     let outcome = try run()
     let looks = outcome.history.events.compactMap { timed in
       if case .watched(let watch) = timed.event { (timed.at, watch) } else { nil }
@@ -199,7 +200,7 @@ import VirtualWorld
 
   // MARK: - Logs
 
-  @Test func whatNodesLoggedIsRecorded() throws {
+  @Test(.needs(.time)) func whatNodesLoggedIsRecorded() throws {
     let outcome = try run { script in
       script.logged[NodeID(2)] = [
         LogLine(pattern: "crash-report", line: "it crashed", unixNanoseconds: 7),

@@ -4,6 +4,7 @@ import Judging
 import Operations
 import Scenarios
 import Simulator
+import TestNeeds
 import Testing
 import VirtualWorld
 
@@ -31,7 +32,7 @@ import VirtualWorld
     #expect(try ScenarioDraft(plan: plan).plan(seed: 1).deadlines == plan.deadlines)
   }
 
-  @Test(arguments: ["reset-clients", "mirrors-under-load"], [5.0, 10])
+  @Test(.needs(.time), arguments: ["reset-clients", "mirrors-under-load"], [5.0, 10])
   func everyStepIsVerifiedAtALowRate(name: String, rate: Double) throws {
     var options = try PlanOptions(#require(ScenarioLibrary.named(name)))
     options.trafficParameters.rate = rate

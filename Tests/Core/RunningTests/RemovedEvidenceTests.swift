@@ -2,6 +2,7 @@ import Environment
 import Harness
 import Operations
 import Scenarios
+import TestNeeds
 import Testing
 import VirtualWorld
 
@@ -9,7 +10,7 @@ import VirtualWorld
 @testable import Judging
 
 /// From a valid run something is taken away: what is left says less, and never that all is well.
-@Suite struct RemovedEvidenceTests {
+@Suite(.needs(.time)) struct RemovedEvidenceTests {
   /// Something without which a run says nothing.
   enum Removal: String, CaseIterable {
     case traffic, deliveries, publishes, confirms, sessions, answers

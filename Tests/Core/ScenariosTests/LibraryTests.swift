@@ -1,6 +1,7 @@
 import CanonicalJSON
 import Harness
 import Operations
+import TestNeeds
 import Testing
 import Workloads
 
@@ -55,7 +56,7 @@ import Workloads
     #expect(found?.settings.count == scenario.workload?.settings.count)
   }
 
-  @Test(arguments: ScenarioLibrary.all)
+  @Test(.needs(.time), arguments: ScenarioLibrary.all)
   func theScheduleIsOneThatPlansCanHold(scenario: Scenario) throws {
     for seed in 0..<20 as Range<UInt64> {
       let (schedule, load) = scenario.resolve(seed: seed, netTick: .seconds(5))
@@ -120,7 +121,7 @@ import Workloads
     }
   }
 
-  @Test(arguments: ScenarioLibrary.all)
+  @Test(.needs(.time), arguments: ScenarioLibrary.all)
   func itsTextCanBePrinted(scenario: Scenario) throws {
     #expect(scenario.yaml.hasPrefix("name: \(scenario.name)\nsummary: "))
     #expect(scenario.yaml.split(separator: "\n").allSatisfy { $0.count <= 100 })

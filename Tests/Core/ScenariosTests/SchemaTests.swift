@@ -1,5 +1,6 @@
 import CanonicalJSON
 import Harness
+import TestNeeds
 import TestSupport
 import Testing
 import YAMLDocuments
@@ -23,7 +24,7 @@ import YAMLDocuments
     #expect(try JSONValue(parsing: file) == ScenarioSchema.json)
   }
 
-  @Test(arguments: ScenarioLibrary.all)
+  @Test(.needs(.time), arguments: ScenarioLibrary.all)
   func theLibraryIsValid(scenario: Scenario) throws {
     #expect(try isValid(scenario.yaml))
   }
@@ -76,7 +77,7 @@ import YAMLDocuments
   }
 
   /// For every kind of fault and every choice of parameters, schema and reader agree.
-  @Test(arguments: FaultKind.allCases)
+  @Test(.needs(.time), arguments: FaultKind.allCases)
   func parametersAreThoseOfTheReader(kind: FaultKind) throws {
     var accepted = 0
     for choice in 0..<(2 << FaultParameter.Kind.allCases.count)

@@ -1,10 +1,11 @@
 import BrokerServer
 import Hosts
 import Sockets
+import TestNeeds
 import TestSupport
 import Testing
 
-@Suite struct AttachedNodeTests {
+@Suite(.needs(.processes)) struct AttachedNodeTests {
   @Test func anAttachedRunNamesAnotherBrokerAndClaimsNoChange() async throws {
     let directory = try ScratchDirectory()
     let settings = try NodeProcess.cluster(1, in: directory)[0]

@@ -3,11 +3,12 @@ import BrokerServer
 import CanonicalJSON
 import Glibc
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// What `stoat-node broker` takes on its command line and in the file of `--config`.
-@Suite struct BrokerOptionsTests {
+@Suite(.needs(.processes)) struct BrokerOptionsTests {
   private func run(_ arguments: [String]) async throws -> CommandResult {
     try await LocalHost().run(
       Command(NodeProcess.program, ["broker"] + arguments), timeout: .seconds(20))

@@ -1,11 +1,12 @@
 import BrokerServer
 import Glibc
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Programs whose authors never heard of this broker; `scripts/bootstrap --tests` installs them.
-@Suite struct ClientProgramTests {
+@Suite(.needs(.processes)) struct ClientProgramTests {
   private static let script = ProjectFiles.root + "/scripts/test/try-pika"
 
   @Test func `applications written with pika go on when their node dies`() async throws {

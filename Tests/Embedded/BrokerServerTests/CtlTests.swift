@@ -3,11 +3,12 @@ import BrokerServer
 import Glibc
 import Hosts
 import Sockets
+import TestNeeds
 import TestSupport
 import Testing
 
 /// `stoat ctl` against a `stoat broker` that runs with its defaults in the same directory.
-@Suite struct CtlTests {
+@Suite(.needs(.processes)) struct CtlTests {
   /// The commands of RabbitMQ's guide to mirrored queues.
   private static let script = #"""
     set -e

@@ -2,12 +2,13 @@ import Broker
 import Environment
 import Glibc
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import BrokerServer
 
-@Suite struct DiskTests {
+@Suite(.needs(.processes)) struct DiskTests {
   private let scratch: ScratchDirectory
 
   init() throws { scratch = try ScratchDirectory() }

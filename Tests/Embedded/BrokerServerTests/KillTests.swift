@@ -2,12 +2,13 @@ import Broker
 import BrokerServer
 import Environment
 import Glibc
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Nodes that are killed at any moment: while they write, while they begin a file or empty one,
 /// while they read what they have. scripts/soak/broker asks for many kills.
-@Suite struct KillTests {
+@Suite(.needs(.processes)) struct KillTests {
   private static let kills =
     getenv("STOAT_KILLS").flatMap { Int(String(cString: $0)) } ?? 10
 

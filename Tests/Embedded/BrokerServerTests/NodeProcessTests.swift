@@ -4,10 +4,11 @@ import Broker
 import BrokerServer
 import Glibc
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
-@Suite struct NodeProcessTests {
+@Suite(.needs(.processes)) struct NodeProcessTests {
   private static func queue(_ kind: FieldValue) -> QueueDeclaration {
     QueueDeclaration(
       queue: "q", durable: true, arguments: ["x-queue-type": kind])

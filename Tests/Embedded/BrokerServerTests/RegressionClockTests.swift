@@ -1,11 +1,12 @@
 import AMQP
 import BrokerServer
 import Glibc
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The clock of a node's process goes on across restarts.
-@Suite struct RegressionClockTests {
+@Suite(.needs(.processes)) struct RegressionClockTests {
   @Test func aMessageExpiresWhileItsNodeIsDown() async throws {
     let directory = try ScratchDirectory()
     let settings = try NodeProcess.cluster(1, in: directory)[0]

@@ -2,11 +2,12 @@ import AMQP
 import Broker
 import BrokerServer
 import Foundation
+import TestNeeds
 import TestSupport
 import Testing
 
 /// A data directory that a release wrote opens with all its messages and policies.
-@Suite struct ReleasedDataTests {
+@Suite(.needs(.processes)) struct ReleasedDataTests {
   @Test func theDataOf4bac84aOpensWhole() async throws {
     let directory = try ScratchDirectory()
     let settings = try NodeProcess.cluster(1, in: directory)[0]

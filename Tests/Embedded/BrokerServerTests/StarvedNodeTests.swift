@@ -2,11 +2,12 @@ import AMQP
 import BrokerServer
 import Glibc
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Nodes that get next to no processor time, as on a machine that builds something.
-@Suite struct StarvedNodeTests {
+@Suite(.needs(.processes)) struct StarvedNodeTests {
   private static let messages = 5_000
   /// scripts/soak/broker asks for 19.
   private static let niceness =

@@ -1,12 +1,13 @@
 import Broker
 import CanonicalJSON
 import Sockets
+import TestNeeds
 import Testing
 
 @testable import BrokerServer
 
 /// What is written for others to read: requests, settings, greetings, frames, the log.
-@Suite struct WordsTests {
+@Suite(.needs(.processes)) struct WordsTests {
   static let policy = Policy(name: "p", pattern: "^a", priority: -2, definition: #"{"a":1}"#)
 
   @Test(arguments: [

@@ -3,10 +3,11 @@ import BrokerAdapter
 import Harness
 import Operations
 import SystemControl
+import TestNeeds
 import Testing
 
 /// The conversions between the harness and the embedded broker.
-@Suite struct BrokerAdapterTests {
+@Suite(.needs(.processes)) struct BrokerAdapterTests {
   private let nodes = [NodeID(1), NodeID(2), NodeID(3)]
   private let all = Harness.Mirroring(replicas: 0, syncMode: .manual, promoteOnFailure: .always)
 

@@ -7,13 +7,14 @@ import Hosts
 import Operations
 import Sockets
 import SystemControl
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Systems
 
 /// A cluster of our own broker behind relays, as a run has it.
-@Suite struct EmbeddedSystemTests {
+@Suite(.needs(.processes)) struct EmbeddedSystemTests {
   private static let quorum = QueuePlan(
     id: QueueID(0), name: "q", kind: .quorum,
     mirroring: Mirroring(replicas: 1, syncMode: .automatic, promoteOnFailure: .always),

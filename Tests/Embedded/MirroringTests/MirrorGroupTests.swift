@@ -1,5 +1,6 @@
 import Environment
 import Mirroring
+import TestNeeds
 import Testing
 
 @Suite struct MirrorGroupTests {
@@ -15,7 +16,7 @@ import Testing
     return network
   }
 
-  @Test(arguments: [UInt64](1...60))
+  @Test(.needs(.time), arguments: [UInt64](1...60))
   func `single failures of synchronised replicas lose and duplicate nothing`(seed: UInt64) throws {
     var policy = all
     policy.syncMode = .automatic

@@ -4,12 +4,13 @@ import Harness
 import Judging
 import Operations
 import Scenarios
+import TestNeeds
 import Testing
 
 @testable import Simulator
 
 /// Churned queues in a disturbed cluster, which a correct broker has to pass.
-@Suite struct ChurnScenarioTests {
+@Suite(.needs(.time)) struct ChurnScenarioTests {
   private func plan(_ yaml: String, seed: UInt64) throws -> TestPlan {
     var options = try PlanOptions(Scenario(yaml: yaml, file: "test.yaml"))
     try options.configure()

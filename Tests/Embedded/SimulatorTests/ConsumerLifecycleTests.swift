@@ -2,11 +2,12 @@ import Harness
 import Judging
 import Operations
 import Simulator
+import TestNeeds
 import Testing
 import Workloads
 
 /// The consumer workloads against the embedded broker, through the real AMQP client.
-@Suite struct ConsumerLifecycleTests {
+@Suite(.needs(.time)) struct ConsumerLifecycleTests {
   private func run(
     _ workload: any Workload.Type, _ chosen: [WorkloadSettings.Entry]
   ) throws -> (history: History, findings: [Finding]) {

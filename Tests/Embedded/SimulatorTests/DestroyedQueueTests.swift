@@ -2,6 +2,7 @@ import Environment
 import Harness
 import Judging
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Simulator
@@ -10,7 +11,7 @@ import Testing
 @Suite struct DestroyedQueueTests {
   private static let home = FaultTarget.node(NodeID(1))
 
-  @Test(arguments: [Fault.wipe(home), .replaceNode(home), .killForever(home)])
+  @Test(.needs(.time), arguments: [Fault.wipe(home), .replaceNode(home), .killForever(home)])
   func aClassicQueueIsNotBlamedForTheLossOfItsNode(fault: Fault) throws {
     let plan = SimulationSamples.plan([FaultStep(id: FaultID(0), at: .seconds(3), fault: fault)])
     let judged = try HistoryJudge.judge(SimulatedRun(plan).run().history, plan: plan)

@@ -4,13 +4,14 @@ import Harness
 import Judging
 import Operations
 import Scenarios
+import TestNeeds
 import Testing
 
 @testable import Simulator
 
 /// Members that are added back after the load, and need a snapshot to catch up.
 @Suite struct MemberCatchUpTests {
-  @Test func aSnapshotMayTakeLongerThanTwelveNetTicks() throws {
+  @Test(.needs(.time)) func aSnapshotMayTakeLongerThanTwelveNetTicks() throws {
     let yaml = """
       name: slow-snapshot
       summary: A member rejoins a queue with a backlog over a slow link.

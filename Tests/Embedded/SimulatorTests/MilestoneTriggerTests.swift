@@ -3,11 +3,12 @@ import Environment
 import Harness
 import Operations
 import Running
+import TestNeeds
 import Testing
 
 @testable import Simulator
 
-@Suite struct MilestoneTriggerTests {
+@Suite(.needs(.time)) struct MilestoneTriggerTests {
   private static let leader = FaultTarget.leader(.quorum)
 
   private func faults(in history: History, step: UInt32) -> [FaultEvent] {

@@ -6,6 +6,7 @@ import Judging
 import Operations
 import Scenarios
 import Simulator
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -28,7 +29,8 @@ import Testing
     return options.simulatedPlan(seed: seed, drawsFaults: true)
   }
 
-  @Test(arguments: 0..<3 as Range<UInt64>) func honestSeedsPass(part: UInt64) throws {
+  @Test(.needs(.time), arguments: 0..<3 as Range<UInt64>) func honestSeedsPass(part: UInt64) throws
+  {
     for seed in (part * 12 + 1)...(part * 12 + Repetitions.choose(short: 4, full: 12)) {
       let result = try trial(drawnPlan(seed, kinds: [.mirrored, .quorum]))
       #expect(result.complaints == [], "seed \(seed)")
@@ -36,7 +38,9 @@ import Testing
     }
   }
 
-  @Test(arguments: bounds) func aPlantedBugIsFound(bug: String, lastSeed: UInt64) throws {
+  @Test(.needs(.time), arguments: bounds) func aPlantedBugIsFound(bug: String, lastSeed: UInt64)
+    throws
+  {
     let finder = try #require(Complaint.Finder(ofPlanted: bug))
     let planted = try #require(PlantedBugs.named.first { $0.name == bug }?.bug)
     let found = try (1...lastSeed).first { seed in
@@ -46,9 +50,11 @@ import Testing
     #expect(try trial(drawnPlan(seed)).complaints == [])
   }
 
-  @Test(arguments: [
-    ("losing", LossCause.splitBrain), ("late-mirror", LossCause.unsynchronisedPromotion),
-  ])
+  @Test(
+    .needs(.time),
+    arguments: [
+      ("losing", LossCause.splitBrain), ("late-mirror", LossCause.unsynchronisedPromotion),
+    ])
   func aScenarioLosesForItsCause(name: String, cause: LossCause) throws {
     var options = try PlanOptions(ScenarioFile.find(name))
     options.kinds = [.mirrored]
@@ -74,7 +80,7 @@ import Testing
     }
   }
 
-  @Test func aComparisonRunsAllPoliciesRepeatably() throws {
+  @Test(.needs(.time)) func aComparisonRunsAllPoliciesRepeatably() throws {
     var options = PlanOptions()
     options.comparePolicies()
     let plan = options.simulatedPlan(seed: 1, drawsFaults: true)

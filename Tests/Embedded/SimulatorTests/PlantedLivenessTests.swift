@@ -4,11 +4,12 @@ import Planning
 import Harness
 import Operations
 import Simulator
+import TestNeeds
 import Testing
 import Workloads
 
 /// The planted bugs that `cluster-recovers`, `progress` and `single-active` have to find.
-@Suite struct PlantedLivenessTests {
+@Suite(.needs(.time)) struct PlantedLivenessTests {
   private static func node(_ number: UInt32) -> FaultTarget { .node(NodeID(number)) }
 
   /// The node is cut off for about two net ticks.

@@ -4,6 +4,7 @@ import Planning
 import Harness
 import Operations
 import Simulator
+import TestNeeds
 import Testing
 
 /// Seeds in which planted mistakes were found, with the mistake and without it.
@@ -23,7 +24,9 @@ import Testing
     return try SeedTrial(plan, settings: settings).complaints
   }
 
-  @Test(arguments: finds) func whoHasToFindAMistakeDoes(bug: String, seed: UInt64) throws {
+  @Test(.needs(.time), arguments: finds) func whoHasToFindAMistakeDoes(bug: String, seed: UInt64)
+    throws
+  {
     let finder = try #require(Complaint.Finder(ofPlanted: bug))
     let planted = try #require(PlantedBugs.named.first { $0.name == bug }?.bug)
     #expect(try complaints(seed, planted).contains { $0.finder == finder })

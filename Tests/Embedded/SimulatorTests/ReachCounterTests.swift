@@ -6,6 +6,7 @@ import Planning
 import Harness
 import Operations
 import Simulator
+import TestNeeds
 import Testing
 import Workloads
 
@@ -30,7 +31,7 @@ import Workloads
     }
   }
 
-  @Test func countersOutliveTheProcessesThatCountedThem() throws {
+  @Test(.needs(.time)) func countersOutliveTheProcessesThatCountedThem() throws {
     let situations = try SimulatedRun(failover(seed: 1)).run().situations
     #expect(situations[.electionWon] >= 2)
     #expect(situations[SituationName("fault:kill@leader")] == 1)

@@ -4,6 +4,7 @@ import Harness
 import Judging
 import Operations
 import Scenarios
+import TestNeeds
 import Testing
 
 /// A queue that is deleted and declared again is another queue to the invariants.
@@ -99,7 +100,7 @@ import Testing
       - {at: 15s926ms, fault: start, target: step 34, optional: true}
     """
 
-  @Test func itsReplicasAreNotComparedWithTheDeletedOnes() throws {
+  @Test(.needs(.time)) func itsReplicasAreNotComparedWithTheDeletedOnes() throws {
     var options = try PlanOptions(Scenario(yaml: Self.yaml, file: "test.yaml"))
     try options.configure()
     options.seed = 200_066_630

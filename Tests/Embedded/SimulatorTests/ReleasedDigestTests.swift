@@ -3,11 +3,12 @@ import Planning
 import Harness
 import Operations
 import Scenarios
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The simulator takes the same steps as a release did: `stoat simulate --seeds 40 --digest`.
-@Suite struct ReleasedDigestTests {
+@Suite(.needs(.time)) struct ReleasedDigestTests {
   @Test(arguments: 1...Repetitions.choose(short: 12, full: 40) as ClosedRange<UInt64>)
   func theDigestIsThatOf4bac84a(seed: UInt64) async throws {
     let released = try ProjectFiles.text("Tests/Fixtures/4bac84a/simulator-digests.txt")

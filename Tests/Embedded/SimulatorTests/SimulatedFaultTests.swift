@@ -6,6 +6,7 @@ import Harness
 import Judging
 import Operations
 import Simulator
+import TestNeeds
 import Testing
 
 /// Disk and operator faults on the simulated broker.
@@ -48,7 +49,9 @@ import Testing
     return options.faultedPlan(faults, seconds: 16)
   }
 
-  @Test(arguments: cases) func aFaultIsVerifiedAndTheRunIsValid(_ sample: Case) throws {
+  @Test(.needs(.time), arguments: cases) func aFaultIsVerifiedAndTheRunIsValid(_ sample: Case)
+    throws
+  {
     var faults = [(second: 3, fault: sample.fault)]
     if let ending = sample.ending { faults.append((second: 8, fault: ending)) }
     let plan = makePlan(faults, kinds: sample.kinds)
@@ -62,7 +65,7 @@ import Testing
     #expect(try HistoryJudge.judge(outcome.history, plan: plan).verdict == .valid)
   }
 
-  @Test(arguments: [Fault.diskFull(.all), Fault.diskError(.all, FaultOptions())])
+  @Test(.needs(.time), arguments: [Fault.diskFull(.all), Fault.diskError(.all, FaultOptions())])
   func nothingIsConfirmedWhileNoDiskWorks(_ fault: Fault) throws {
     let faults = [(second: 3, fault: fault), (second: 8, fault: Fault.heal(nil))]
     let history = try SimulatedRun(makePlan(faults, kinds: [.plain, .quorum])).run().history

@@ -5,12 +5,13 @@ import Glibc
 import Harness
 import Operations
 import Running
+import TestNeeds
 import Testing
 import Workloads
 
 @testable import Simulator
 
-@Suite struct SimulatedRunTests {
+@Suite(.needs(.time)) struct SimulatedRunTests {
   /// What a loss of power on all hosts, a restart and a cut leave, twice the same.
   private static let faults: [FaultStep] = [
     FaultStep(id: FaultID(0), at: .seconds(2), fault: .killHost(.all)),

@@ -4,6 +4,7 @@ import Harness
 import Judging
 import Operations
 import Report
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -40,7 +41,7 @@ import Testing
     #expect(try TestPlan(parsing: plan.canonicalText) == plan)
   }
 
-  @Test func aRenamedPlanKeepsItsCluster() throws {
+  @Test(.needs(.time)) func aRenamedPlanKeepsItsCluster() throws {
     var options = PlanOptions()
     options.kinds = [.quorum]
     options.load = .seconds(3)
@@ -51,11 +52,13 @@ import Testing
     #expect(try SimulatedRun(renamed).run().digest == SimulatedRun(drawn).run().digest)
   }
 
-  @Test(arguments: [
-    (SimulatorSetting.delayedMessages, 100, SituationName.delayedPeerMessage),
-    (SimulatorSetting.duplicatedMessages, 200, SituationName.duplicatePeerMessage),
-    (SimulatorSetting.clockResets, 1, SituationName.clockReset),
-  ])
+  @Test(
+    .needs(.time),
+    arguments: [
+      (SimulatorSetting.delayedMessages, 100, SituationName.delayedPeerMessage),
+      (SimulatorSetting.duplicatedMessages, 200, SituationName.duplicatePeerMessage),
+      (SimulatorSetting.clockResets, 1, SituationName.clockReset),
+    ])
   func aDisturbanceOccursAndIsSurvived(
     setting: SimulatorSetting, value: Int, situation: SituationName
   ) throws {
@@ -79,7 +82,7 @@ import Testing
     #expect(SimulationSettings(plan).mutesElected == mutes)
   }
 
-  @Test func smallLimitsAndTheBackgroundClientAreSurvived() throws {
+  @Test(.needs(.time)) func smallLimitsAndTheBackgroundClientAreSurvived() throws {
     let plan = Self.plan([
       (.backgroundInterval, 50), (.catalogueSnapshotEntries, 4), (.proposalLimit, 8),
       (.clockDrift, 50), (.stalledMessages, 4), (.diskRollback, 3),
@@ -114,7 +117,7 @@ import Testing
     #expect(!queue.claimed.contains(.prefetch))
   }
 
-  @Test func aStoredRunHasTheTrialsViolationAndVerifies() async throws {
+  @Test(.needs(.time)) func aStoredRunHasTheTrialsViolationAndVerifies() async throws {
     let scratch = try ScratchDirectory()
     var system = SystemSpec(.simulated)
     system.plantedBugs = ["M2"]

@@ -4,6 +4,7 @@ import Harness
 import Judging
 import Operations
 import Scenarios
+import TestNeeds
 import Testing
 
 /// A split brain that only the operator can end, and that begins long before the load ends.
@@ -25,7 +26,7 @@ import Testing
       - {at: 3s600ms, fault: resume, target: step 0, optional: true}
     """
 
-  @Test(arguments: [3, 5, 8] as [UInt64])
+  @Test(.needs(.time), arguments: [3, 5, 8] as [UInt64])
   func theDeadlineStartsWhenTheOperatorMayAct(seed: UInt64) throws {
     var options = try PlanOptions(Scenario(yaml: Self.yaml, file: "test.yaml"))
     try options.configure()

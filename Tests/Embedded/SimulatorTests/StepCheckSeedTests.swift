@@ -4,11 +4,12 @@ import Planning
 import Harness
 import Operations
 import Simulator
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The step checks in whole runs with random faults.
-@Suite struct StepCheckSeedTests {
+@Suite(.needs(.time)) struct StepCheckSeedTests {
   private func run(
     _ seed: UInt64, planted: PlantedBugs = [], checksSteps: Bool = true
   ) throws -> SimulatedRun.Outcome {

@@ -5,13 +5,14 @@ import Judging
 import Operations
 import Running
 import Scenarios
+import TestNeeds
 import Testing
 
 @testable import Simulator
 
 /// The scenarios `fan-out`, `queue-churn` and `consumer-churn` on a simulated cluster, and their
 /// histories as a faulty broker would have left them.
-@Suite struct TopologyWorkloadTests {
+@Suite(.needs(.time)) struct TopologyWorkloadTests {
   private func simulate(
     _ name: String, kinds: [QueueKind], set parameters: [WorkloadSettings.Entry] = []
   ) throws -> (plan: TestPlan, history: History) {

@@ -4,6 +4,7 @@ import Harness
 import Judging
 import Operations
 import Scenarios
+import TestNeeds
 import Testing
 
 /// A node restarts while the `open` of one of its sessions waits for a majority.
@@ -112,7 +113,7 @@ import Testing
       - {at: 12s585ms, fault: heal, step: 16, optional: true}
     """
 
-  @Test func itsConsumersHoldNoMessages() throws {
+  @Test(.needs(.time)) func itsConsumersHoldNoMessages() throws {
     var options = try PlanOptions(Scenario(yaml: Self.yaml, file: "test.yaml"))
     try options.configure()
     options.seed = 811_402_237

@@ -4,12 +4,13 @@ import Judging
 import Operations
 import Planning
 import Simulator
+import TestNeeds
 import Testing
 
 @testable import Execution
 
 /// Bugs whose failures look like documented ones, and faults after which nothing is promised.
-@Suite struct UndocumentedFailureTests {
+@Suite(.needs(.time)) struct UndocumentedFailureTests {
   private typealias Faults = [(second: Int, fault: Fault)]
 
   private static func node(_ number: UInt32) -> FaultTarget { .node(NodeID(number)) }

@@ -1,6 +1,7 @@
 import AMQP
 import AMQPServer
 import Environment
+import TestNeeds
 import Testing
 
 /// Channels between their client and the broker: order, confirms, deliveries, transactions.
@@ -88,7 +89,7 @@ import Testing
     #expect(try bench.methods() == [.basic(.ack(deliveryTag: 1, multiple: false))])
   }
 
-  @Test func confirmsInAnyOrder() throws {
+  @Test(.needs(.time)) func confirmsInAnyOrder() throws {
     for seed in 0..<200 as Range<UInt64> {
       var generator = SeededGenerator(seed: seed)
       var bench = try ServerBench.opened()

@@ -2,6 +2,7 @@ import AMQP
 import AMQPServer
 import Environment
 import Foundation
+import TestNeeds
 import Testing
 
 /// What clients cost in memory as the kernel counts it, in a process of their own.
@@ -58,7 +59,7 @@ struct HeapTests {
     return writer.take()
   }
 
-  @Test func floods() async {
+  @Test(.needs(.time)) func floods() async {
     await #expect(processExitsWith: .success) {
       let question = try ServerBench.bytes([.queue(.declare(QueueDeclaration(queue: "q")))])
       let confirm = try ServerBench.bytes([.confirm(.select())])

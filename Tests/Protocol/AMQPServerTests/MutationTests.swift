@@ -2,10 +2,11 @@ import AMQP
 @testable import AMQPServer
 import Environment
 import Glibc
+import TestNeeds
 import Testing
 
 /// Clients that send rubbish: an answer by the protocol or an end, never a trap, never a heap.
-@Suite struct MutationTests {
+@Suite(.needs(.time)) struct MutationTests {
   /// How many damaged frames are sent, and how many handshakes tried; `STOAT_MUTATIONS` makes it a
   /// soak.
   private static let rounds =

@@ -1,10 +1,11 @@
 import AMQP
 import AMQPServer
 import Environment
+import TestNeeds
 import Testing
 
 /// The client's machine and the broker's machine talk over arrays of bytes.
-@Suite struct SessionTests {
+@Suite(.needs(.time)) struct SessionTests {
   /// How the bytes are cut on their way, in both directions.
   enum Cut: Hashable {
     case nowhere

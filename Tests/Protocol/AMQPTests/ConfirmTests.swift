@@ -1,5 +1,6 @@
 import AMQP
 import Environment
+import TestNeeds
 import Testing
 
 /// Publishes and what the broker says about them.
@@ -228,7 +229,7 @@ import Testing
     #expect(bench.outcome(of: limit + 1) == .failed(.notWritten(.queueFull)))
   }
 
-  @Test func unconfirmedPublishesAreBounded() throws {
+  @Test(.needs(.time)) func unconfirmedPublishesAreBounded() throws {
     var bench = try ChannelBench()
     let limit = UInt64(ChannelMachine.maximumUnconfirmed)
     try bench.publish(1...limit)

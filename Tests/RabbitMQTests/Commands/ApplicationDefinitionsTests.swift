@@ -1,9 +1,10 @@
 import Environment
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
-@Suite struct ApplicationDefinitionsTests {
+@Suite(.needs(.rabbitMQ)) struct ApplicationDefinitionsTests {
   /// The programs declare nothing, and may only publish to one exchange.
   @Test func anApplicationRunsInItsOwnVirtualHost() async throws {
     let (scratch, programs) = (try ScratchDirectory(), ProjectFiles.root + "/Tests/Programs")

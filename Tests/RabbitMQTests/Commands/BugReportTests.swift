@@ -1,12 +1,13 @@
 import Hosts
 import Program
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
 /// `stoat bug-report` on a crash of Debian 12's RabbitMQ. scripts/soak/bug-reports has the bugs
 /// that need faults.
-@Suite struct BugReportTests {
+@Suite(.needs(.rabbitMQ)) struct BugReportTests {
   @Test func aReproductionShowsItsBugAndItsControlDoesNot() async throws {
     let scratch = try ScratchDirectory()
     func stoat(_ line: String) async throws -> CommandResult {

@@ -5,11 +5,12 @@ import Glibc
 import Harness
 import Operations
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The main job on a real RabbitMQ, as a user runs it.
-@Suite(.serialized) struct CompareClusterTests {
+@Suite(.needs(.rabbitMQ), .serialized) struct CompareClusterTests {
   private let scratch: ScratchDirectory
   private let host = LocalHost()
 
@@ -48,14 +49,14 @@ import Testing
   }
 
   /// The arguments with which `make demo-rabbitmq` calls the program.
-  private func demo() throws -> [String] {
-    let makefile = try ProjectFiles.text("Makefile")
-    let lines = makefile.split(separator: "\n")
-    try #require(lines.contains("SEED = 1"))
-    let rule = try #require(lines.firstIndex { $0.hasPrefix("demo-rabbitmq:") })
-    let words = lines[rule + 1].split(whereSeparator: \.isWhitespace)
-    try #require(words.first == "$(STOAT)" && !words.contains("--expect"))
-    return words.dropFirst().map { $0 == "$(SEED)" ? "1" : String($0) }
+  private func demo() async throws -> [String] {
+    let make = Command(
+      "/usr/bin/make", ["--dry-run", "--assume-old=build", "demo-rabbitmq", "STOAT=stoat"],
+      environment: ["PATH": "/usr/bin:/bin"], workingDirectory: ProjectFiles.root)
+    let lines = try await host.run(make, timeout: .seconds(60)).output.split(separator: "\n")
+    let words = try #require(lines.last).split(separator: " ").map(String.init)
+    try #require(words.first == "stoat" && !words.contains("--expect"))
+    return Array(words.dropFirst())
   }
 
   /// Linearizability is decided for both replicated types, and every recovery ends under load.
@@ -90,8 +91,10 @@ import Testing
 
   /// The demo on RabbitMQ: a known loss, found, and named as what was expected.
   @Test func mirroredLosesQuorumDoesNot() async throws {
-    let demo = try demo()
-    let result = try await StoatProgram.run(demo, in: scratch.path, timeout: .seconds(500))
+    let demo = try await demo()
+    let environment = ["XDG_CACHE_HOME": TestedRabbitMQ.cache]
+    let result = try await StoatProgram.run(
+      demo, in: scratch.path, environment: environment, timeout: .seconds(500))
     #expect(result.ending == .exited(0), "\(result.output)\(result.errors)")
     #expect(result.output.contains("As expected: mirrored:lost>0 quorum:valid"))
     let command = ([StoatProgram.path("stoat")] + demo).joined(separator: " ")
@@ -100,7 +103,8 @@ import Testing
     let known = "control:valid mirrored:lost>0 mirrored:invalid quorum:valid quorum:lost=0"
     let results = try await StoatProgram.run(["report", run.path, "--expect", known])
     #expect(results.ending == .exited(0), "\(results.output)\(results.errors)")
-    let plan = try await StoatProgram.run(["plan"] + Array(demo.dropFirst())).output
+    let plan = try await StoatProgram.run(["plan"] + demo.dropFirst(), environment: environment)
+      .output
     #expect(String(decoding: try SmallFile.read(run.plan), as: UTF8.self) + "\n" == plan)
     try expectLinearizabilityAndRecovery(in: run)
     try await expectRecountConfirmsTheViolation(run)

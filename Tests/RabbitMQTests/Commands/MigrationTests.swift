@@ -1,18 +1,19 @@
 import CanonicalJSON
 import Hosts
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
 /// What `stoat assess` says about definitions, compared with what RabbitMQ does with them.
-@Suite struct MigrationTests {
+@Suite(.needs(.rabbitMQ)) struct MigrationTests {
   @Test func policiesResolveAsOnRabbitMQ() async throws {
     try await expectProgram("scripts/test/policies", prints: "effective policies: 200 of 200")
   }
 
   @Test func aProposalRoutesLikeItsExport() async throws {
     try await expectProgram(
-      "Tests/Programs/proposal_routes.py", ["system", "4.0.5", "8"], prints: "8 of 8 topologies")
+      "Tests/Programs/proposal_routes.py", ["3.10.8", "4.0.5", "8"], prints: "8 of 8 topologies")
   }
 
   /// No run fits the budget. A headers exchange refuses this `x-match`, and the policy is left out

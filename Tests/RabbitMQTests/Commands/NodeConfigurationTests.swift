@@ -2,11 +2,12 @@ import CanonicalJSON
 import Glibc
 import Hosts
 import Sockets
+import TestNeeds
 import TestSupport
 import Testing
 
 /// A user's configuration on a real node, and on brokers that cannot take one.
-@Suite struct NodeConfigurationTests {
+@Suite(.needs(.rabbitMQ)) struct NodeConfigurationTests {
   private static let password = "pw7Hq2xLm9Zr"
   private let host = LocalHost()
   private let scratch: ScratchDirectory

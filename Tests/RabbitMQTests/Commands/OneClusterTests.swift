@@ -1,8 +1,9 @@
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
-@Suite struct OneClusterTests {
+@Suite(.needs(.rabbitMQ)) struct OneClusterTests {
   /// The workers of its workload share a connection, too.
   @Test func runsShareOneRabbitMQAfterOneControl() async throws {
     let scratch = try ScratchDirectory()

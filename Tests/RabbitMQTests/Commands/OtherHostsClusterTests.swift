@@ -1,11 +1,12 @@
 import CanonicalJSON
 import Hosts
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
 /// RabbitMQ on three hosts, each with its own sshd. scripts/soak/hosts runs whole scenarios there.
-@Suite struct OtherHostsClusterTests {
+@Suite(.needs(.rabbitMQ)) struct OtherHostsClusterTests {
   private let host = LocalHost()
 
   @Test func settingsReachTheHostsAndLogsComeBack() async throws {
@@ -30,7 +31,8 @@ import Testing
       "--rabbitmq-conf", conf, "--policy", "dead-letter-exchange=unused",
     ]
     let result = try await StoatProgram.run(
-      words + SSHServer.options(for: servers, in: scratch), in: scratch.path,
+      words + TestedRabbitMQ.options + SSHServer.options(for: servers, in: scratch),
+      in: scratch.path,
       timeout: .seconds(500))
     #expect(result.ending == .exited(0), "\(result.output)\(result.errors)")
 

@@ -4,11 +4,12 @@ import Judging
 import Program
 import SystemControl
 import TestClusters
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Versions of RabbitMQ beside the installed one: scripts/rabbitmq has unpacked 4.0.5 before.
-@Suite struct OtherVersionsTests {
+@Suite(.needs(.rabbitMQ)) struct OtherVersionsTests {
   private let scratch: ScratchDirectory
 
   init() throws { scratch = try ScratchDirectory() }
@@ -82,10 +83,11 @@ import Testing
     #expect(absent.ending == .exited(69) && absent.errors.contains("rabbitmq install 4.9.9"))
   }
 
-  /// From the installed RabbitMQ, which is older than 3.13.
   @Test func upgradesThatRabbitMQDoesNotAllowAreRefusedBeforeAnythingStarts() async throws {
     let result = try await StoatProgram.run(
-      ["compare", "--upgrade-to", "4.0.5", "--schedule", "rolling-upgrade"], in: scratch.path,
+      [
+        "compare", "--rabbitmq", "3.10.8", "--upgrade-to", "4.0.5", "--schedule", "rolling-upgrade",
+      ], in: scratch.path,
       environment: environment)
     #expect(result.ending == .exited(64), "\(result.output)\(result.errors)")
     #expect(result.errors.contains("-> 3.13 -> 4.0.5"), "\(result.errors)")

@@ -3,6 +3,7 @@ import Glibc
 import Hosts
 import Program
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -12,7 +13,7 @@ private struct RehearsalDirectory {
   /// `make test` installs 3.13.7 and 4.2.5 where micromamba exists, and otherwise says that it has
   /// not tested an upgrade. Debian's versions then stand in, which have no upgrade in place.
   static let hasCondaForge =
-    getenv("STOAT_REQUIRE_UPGRADE") != nil
+    getenv("STOAT_CI") != nil
     || ["3.13.7", "4.2.5"].allSatisfy { LocalHost().isDirectory(TestedRabbitMQ.home(of: $0)) }
   static let source = hasCondaForge ? "3.13.7" : "3.10.8"
 
@@ -39,7 +40,7 @@ private struct RehearsalDirectory {
   }
 }
 
-@Suite struct InPlaceRehearsalTests {
+@Suite(.needs(.rabbitMQ)) struct InPlaceRehearsalTests {
   @Test func inPlaceLosesNothingAndItsBundleVerifies() async throws {
     let directory = try RehearsalDirectory()
     let target = RehearsalDirectory.hasCondaForge ? "4.2.5" : RehearsalDirectory.source
@@ -102,7 +103,7 @@ private struct RehearsalDirectory {
   }
 }
 
-@Suite struct BlueGreenRehearsalTests {
+@Suite(.needs(.rabbitMQ)) struct BlueGreenRehearsalTests {
   @Test func aNightRehearsesBlueGreen() async throws {
     let directory = try RehearsalDirectory()
     try directory.scratch.write(
@@ -129,7 +130,7 @@ private struct RehearsalDirectory {
 }
 
 /// scripts/soak/migration runs the other cases.
-@Suite struct MigrationScriptTests {
+@Suite(.needs(.rabbitMQ)) struct MigrationScriptTests {
   @Test func threeSituationsLoseNothing() async throws {
     let versions = RehearsalDirectory.hasCondaForge ? "3.13.7 4.2.5" : "3.10.8 3.10.8"
     let cases = ["stripped-policy", "raised-limit", "migration-exchange", "stored-progress"]
@@ -143,7 +144,7 @@ private struct RehearsalDirectory {
   }
 }
 
-@Suite struct BadProcedureTests {
+@Suite(.needs(.rabbitMQ)) struct BadProcedureTests {
   /// The stored script needs 3.13.7 and 4.2.5.
   @Test func aScriptThatLosesMessagesAtAFullQueueOrDropsABindingIsCaught() async throws {
     guard RehearsalDirectory.hasCondaForge else {

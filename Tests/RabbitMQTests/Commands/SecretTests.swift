@@ -1,9 +1,10 @@
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Passwords in malformed addresses. `NodeConfigurationTests` watches the secrets of a whole run.
-@Suite struct SecretTests {
+@Suite(.needs(.rabbitMQ)) struct SecretTests {
   private let host = LocalHost()
 
   @Test(arguments: ["", ",", ",,", " "]) func anEmptyAddressIsBadUsage(text: String) async throws {

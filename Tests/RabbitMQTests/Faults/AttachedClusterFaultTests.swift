@@ -1,7 +1,8 @@
+import TestNeeds
 import Testing
 
 /// `--faults` on a cluster of three nodes that Stoat did not start.
-@Suite struct AttachedClusterFaultTests {
+@Suite(.needs(.rabbitMQ, .root)) struct AttachedClusterFaultTests {
   @Test func faultsAreInjectedAndUndone() async throws {
     try await expectProgram(
       "Tests/Programs/attached_faults.py", ["short"], prints: "ok: heal_partition")
@@ -9,7 +10,7 @@ import Testing
 }
 
 /// The guards of `--faults`, on one node.
-@Suite struct AttachedGuardTests {
+@Suite(.needs(.rabbitMQ)) struct AttachedGuardTests {
   @Test func faultsReachOnlyTheConfirmedCluster() async throws {
     try await expectProgram(
       "Tests/Programs/attached_guards.py", ["system", "short"], prints: "ok: clean_shutdown")

@@ -1,8 +1,9 @@
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Failpoints, saved states and the disk check, each on one node.
-@Suite(.serialized) struct FailpointTests {
+@Suite(.needs(.rabbitMQ), .serialized) struct FailpointTests {
   @Test(arguments: ["actions", "late-reply", "disk", "table"])
   func itAgreesWithWhatTheTestSeesItself(name: String) async throws {
     try await expectProgram("Tests/Programs/inside_nodes.py", [name], prints: "ok: " + name)

@@ -12,13 +12,14 @@ import Locks
 import SystemControl
 import Systems
 import TestClusters
+import TestNeeds
 import TestSupport
 import Testing
 import Workloads
 
 /// Every fault that three nodes can have, on a real cluster under load: done ones are proved,
 /// pretended ones are noticed.
-@Suite(.serialized) struct FaultCatalogueTests {
+@Suite(.needs(.rabbitMQ), .serialized) struct FaultCatalogueTests {
   private static let n2 = FaultTarget.node(NodeID(2))
   private static let n3 = FaultTarget.node(NodeID(3))
   private static let everywhere = Mirroring(

@@ -4,11 +4,12 @@ import Hosts
 import Operations
 import Systems
 import TestClusters
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Clock faults, packet loss and corruption on a real cluster: first pretended, then done.
-@Suite struct MachineFaultTests {
+@Suite(.needs(.rabbitMQ, .root)) struct MachineFaultTests {
   private typealias Catalogue = FaultCatalogueTests
   private static let (n2, n3) = (FaultTarget.node(NodeID(2)), FaultTarget.node(NodeID(3)))
   private static let faults: [Fault] = [

@@ -1,11 +1,12 @@
 import Hosts
 import Program
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The faults inside a node, against what RabbitMQ's own supervisors log.
-@Suite struct ProcessCrashTests {
+@Suite(.needs(.rabbitMQ)) struct ProcessCrashTests {
   @Test func eachKindIsVerifiedAndNoSupervisorGivesUp() async throws {
     let scratch = try ScratchDirectory()
     let scenario = try scratch.write(

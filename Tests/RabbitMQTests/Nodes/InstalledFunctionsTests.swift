@@ -1,9 +1,10 @@
 import Hosts
+import TestNeeds
 import Testing
 
 @testable import Systems
 
-@Suite struct InstalledFunctionsTests {
+@Suite(.needs(.rabbitMQ)) struct InstalledFunctionsTests {
   /// The installed version has all functions that count; an Erlang without RabbitMQ has none.
   @Test func missingFunctionsAreNamed() async throws {
     let installation = try await RabbitMQInstallation.find(home: nil, on: LocalHost())

@@ -1,8 +1,9 @@
 import TestClusters
+import TestNeeds
 import Testing
 
 /// Parent of the suites that share one three-node RabbitMQ cluster.
 ///
 /// Serialized child suites run in the order of their file names. `RabbitMQClusterTests` must be the
 /// last, because its final test stops the cluster.
-@Suite(.serialized, SharedCluster(nodes: 3)) struct LiveClusterTests {}
+@Suite(.needs(.rabbitMQ), .serialized, SharedCluster(nodes: 3)) struct LiveClusterTests {}

@@ -100,7 +100,8 @@ extension LiveClusterTests {
     #endif
 
     @Test func theUsualPoliciesAreTakenAsTyped() async throws {
-      let installation = try await RabbitMQInstallation.find(home: nil, on: LocalHost())
+      let installation = try await RabbitMQInstallation.find(
+        home: TestedRabbitMQ.home, on: LocalHost())
       let scripts = installation.serverScript.split(separator: "/").dropLast()
         .reduce("") { "\($0)/\($1)" }
       var environment = try system.configuration.environment(of: n1, installation: installation)

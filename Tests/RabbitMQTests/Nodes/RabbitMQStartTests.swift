@@ -5,13 +5,14 @@ import Harness
 import Operations
 import Locks
 import SystemControl
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Systems
 
 /// How starting goes wrong: real epmd and relay, but a server that is a shell script.
-@Suite struct RabbitMQStartTests {
+@Suite(.needs(.rabbitMQ)) struct RabbitMQStartTests {
   private let scratch: ScratchDirectory
   private let host = LocalHost()
   private let token = "start-\(UInt64.random(in: 0 ... .max))"
@@ -24,7 +25,8 @@ import Testing
     octet: Int? = nil, nodeExecutable: String = StoatProgram.path("stoat-node"),
     onNotice: @escaping @Sendable (String) -> Void = { _ in }
   ) async throws -> RabbitMQSystem {
-    var installation = try await RabbitMQInstallation.find(home: nil, on: LocalHost())
+    var installation = try await RabbitMQInstallation.find(
+      home: TestedRabbitMQ.home, on: LocalHost())
     installation.serverScript = try scratch.script("server", server)
     return try await RabbitMQSystem(
       installation: installation, on: host,

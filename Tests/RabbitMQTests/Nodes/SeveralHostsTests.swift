@@ -3,6 +3,7 @@ import Harness
 import Hosts
 import Operations
 import SystemControl
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -10,7 +11,7 @@ import Testing
 
 /// A real cluster whose nodes are on three hosts, and the controller on none of them: this machine
 /// under three names and three addresses.
-@Suite struct SeveralHostsTests {
+@Suite(.needs(.rabbitMQ)) struct SeveralHostsTests {
   private let n1 = NodeID(1)
   private let n2 = NodeID(2)
   private let n3 = NodeID(3)
@@ -31,7 +32,7 @@ import Testing
         host: NamedHost(name), address: "127.0.0.\(number + 1)",
         directory: "\(scratch.path)/\(name)", nodeExecutable: StoatProgram.path("stoat-node"))
     }
-    let hosts = try await RabbitMQHost.find(home: nil, on: places).map { host in
+    let hosts = try await RabbitMQHost.find(home: TestedRabbitMQ.home, on: places).map { host in
       var host = host
       if let server { host.installation.serverScript = server }
       return host

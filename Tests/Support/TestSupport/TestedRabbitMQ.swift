@@ -1,7 +1,7 @@
 import Glibc
 
-/// Which RabbitMQ tests speak to: the installed one, or a version that scripts/rabbitmq has
-/// unpacked.
+/// Which RabbitMQ the tests use. Those that depend on the version are written for 3.10.8, which is
+/// the package of Debian 12. On other systems, `make test` unpacks it into the cache.
 package enum TestedRabbitMQ {
   /// The user's directory for caches, in which scripts/rabbitmq has one for each version.
   package static var cache: String {
@@ -13,8 +13,15 @@ package enum TestedRabbitMQ {
     "\(cache)/stoat/rabbitmq-\(version)/home"
   }
 
-  /// That of the version that STOAT_RABBITMQ names; nil for the installed one.
-  package static var home: String? { variable("STOAT_RABBITMQ").map { home(of: $0) } }
+  /// That of the version that STOAT_RABBITMQ names, or of 3.10.8; nil for the system's package.
+  package static var home: String? {
+    if let version = variable("STOAT_RABBITMQ") { return home(of: version) }
+    let isPackaged = access("/usr/lib/rabbitmq/lib/rabbitmq_server-3.10.8", F_OK) == 0
+    return isPackaged ? nil : home(of: "3.10.8")
+  }
+
+  /// The options of `stoat` that select `home`.
+  package static var options: [String] { home.map { ["--rabbitmq-home", $0] } ?? [] }
 
   private static func variable(_ name: String) -> String? {
     getenv(name).map { String(cString: $0) }

@@ -2,6 +2,7 @@ import Checkers
 import Environment
 import Harness
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Report
@@ -51,7 +52,7 @@ import Testing
   }
 
   /// Whatever is explained: every line keeps the width, and says nothing to the terminal.
-  @Test(arguments: [40, 41, 57, 80, 100]) func linesKeepTheWidth(width: Int) throws {
+  @Test(.needs(.time), arguments: [40, 41, 57, 80, 100]) func linesKeepTheWidth(width: Int) throws {
     var hostile = WitnessHistory.lost
     hostile.name = String(repeating: "q\u{1B}[31m\u{202E}", count: 60)
     let all = [

@@ -2,6 +2,7 @@ import Environment
 import Harness
 @testable import Judging
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Report
@@ -216,7 +217,9 @@ import Testing
     #expect(text.contains("./bin/stoat scenarios"), "\(text)")
   }
 
-  @Test(arguments: [(80, 10, 0), (80, 140, 4), (80, 300, 0), (100, 400, 4), (200, 180, 0)])
+  @Test(
+    .needs(.time),
+    arguments: [(80, 10, 0), (80, 140, 4), (80, 300, 0), (100, 400, 4), (200, 180, 0)])
   func anyRunFitsOneScreen(width: Int, nameLength: Int, reserved: Int) throws {
     let long = String(repeating: "long name ", count: nameLength / 10)
     var footer = SummaryFooter()

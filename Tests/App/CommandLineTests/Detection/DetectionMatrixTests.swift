@@ -1,9 +1,10 @@
 import Harness
 import Glibc
+import TestNeeds
 import Testing
 
 /// Planted bugs, crossed with every exemption and every command, in the simulator.
-@Suite struct DetectionMatrixTests {
+@Suite(.needs(.processes)) struct DetectionMatrixTests {
   private static let isFull = getenv("STOAT_MATRIX") != nil
 
   /// The short form has the honest broker and the first bug of each row, and the commands in turn.

@@ -1,10 +1,11 @@
 import Hosts
 import Program
+import TestNeeds
 import TestSupport
 import Testing
 
 /// No command passes with a stuck client or an unaccounted message, and old passes are marked.
-@Suite struct InconclusivePassTests {
+@Suite(.needs(.processes)) struct InconclusivePassTests {
   private static let fixtures = ProjectFiles.root + "/Tests/Fixtures/"
   private static let run = "--system simulated --kinds quorum --seed 1 --scenario s.yaml"
   private static let corrected = "rules that have since been corrected"

@@ -1,9 +1,10 @@
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// A history is judged by what its plan requires and allows, wherever it is copied.
-@Suite struct PlanAndExportTests {
+@Suite(.needs(.processes)) struct PlanAndExportTests {
   private static let simulate = "compare --system simulated --seed 1 --no-control -q --scenario"
   private static let fixtures = ProjectFiles.root + "/Tests/Fixtures/"
   private let scratch: ScratchDirectory

@@ -1,11 +1,12 @@
 import Harness
 import Program
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// A pass needs a test, acceptance is narrow, and an honest broker does not fail.
-@Suite struct TrustedPassTests {
+@Suite(.needs(.processes)) struct TrustedPassTests {
   private static let simulate =
     "compare --system simulated --kinds quorum --seed 1 --scenario s.yaml"
   private static let partition = "{at: 3s, fault: isolate, target: n1}, {after: 5s, fault: heal}"

@@ -3,11 +3,12 @@ import Program
 import Glibc
 import Judging
 import Nightly
+import TestNeeds
 import TestSupport
 import Testing
 
 /// A night of only the canary, run in this process.
-@Suite struct CanaryRunTests {
+@Suite(.needs(.processes)) struct CanaryRunTests {
   @Test func `the canary is detected, and adopted after a kill before its record`() async throws {
     // As in `stoat`: a stopped node leaves sockets that nobody reads.
     signal(SIGPIPE, SIG_IGN)

@@ -2,11 +2,12 @@ import Hosts
 import Judging
 import Nightly
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The dashboard of a store with real run directories, in headless Chromium.
-@Suite struct DashboardBrowserTests {
+@Suite(.needs(.processes)) struct DashboardBrowserTests {
   private static let markup = "<img src=x onerror=alert(1)> & \"more\""
   private static let fixtures = ProjectFiles.root + "/Tests/Fixtures/4bac84a"
 
@@ -51,7 +52,7 @@ import Testing
     _ = try NightPublisher.publish(id, in: store)
   }
 
-  @Test func leadsFromTheIndexThroughAFindingToALog() async throws {
+  @Test(.needs(.chromium)) func leadsFromTheIndexThroughAFindingToALog() async throws {
     let store = try NightStore(creating: scratch.file("the store #1"))
     for number in 1...2 { try await addNight(number, to: store) }
     let server = try await SiteServer(directory: store.path, port: 0)

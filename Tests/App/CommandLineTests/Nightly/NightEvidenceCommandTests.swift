@@ -2,11 +2,12 @@ import Foundation
 import Hosts
 import Judging
 import Nightly
+import TestNeeds
 import TestSupport
 import Testing
 
 /// `stoat bundle`, `stoat verify` and `stoat serve` on a store with one stored run.
-@Suite struct NightEvidenceCommandTests {
+@Suite(.needs(.processes)) struct NightEvidenceCommandTests {
   private let scratch: ScratchDirectory
 
   init() throws {

@@ -1,9 +1,10 @@
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// The forms of `stoat nightly` that start nothing, and so create nothing.
-@Suite struct NightlyInputTests {
+@Suite(.needs(.processes)) struct NightlyInputTests {
   private static let options = "options: {system: embedded}\n"
 
   private let scratch: ScratchDirectory

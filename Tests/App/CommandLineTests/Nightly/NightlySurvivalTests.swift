@@ -1,11 +1,12 @@
 import CanonicalJSON
 import Glibc
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Nights of the embedded broker that are killed or interrupted.
-@Suite(.serialized) struct NightlySurvivalTests {
+@Suite(.needs(.processes), .serialized) struct NightlySurvivalTests {
   private static let command = ["nightly", "nightly.yaml", "--night", "tonight"]
 
   private let scratch: ScratchDirectory

@@ -2,11 +2,12 @@ import Program
 import Environment
 import Hosts
 import Nightly
+import TestNeeds
 import TestSupport
 import Testing
 
 /// Submissions to scripts that stand in for Slurm. `scripts/soak/slurm` uses a real one.
-@Suite struct SlurmSubmissionTests {
+@Suite(.needs(.processes)) struct SlurmSubmissionTests {
   /// Logs its call. The file `queued` lists active jobs, and `full` makes the merge fail.
   private static let slurmCommand = """
     #!/bin/sh

@@ -6,6 +6,7 @@ import Harness
 import Program
 import Report
 import Requests
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -188,9 +189,11 @@ import Testing
     #expect(error?.status == ExitStatus.corrupt)
   }
 
-  @Test(arguments: [
-    "kill", "kil@empty-1", "kill@emty-1", "back@upgrade-1-4-2", "none,kill@empty-1",
-  ])
+  @Test(
+    .needs(.time),
+    arguments: [
+      "kill", "kil@empty-1", "kill@emty-1", "back@upgrade-1-4-2", "none,kill@empty-1",
+    ])
   func aBadInjectionIsRefused(text: String) async {
     let error = await #expect(throws: CommandFailure.self) { try await plan { $0.inject = [text] } }
     #expect(error?.status == ExitStatus.usage)

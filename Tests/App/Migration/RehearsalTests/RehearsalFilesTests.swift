@@ -3,6 +3,7 @@ import Evidence
 import Harness
 import Program
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -38,10 +39,12 @@ import Testing
   }
 
   /// Format 2: a script of release 0.3.0 strips a policy, and deletes an exchange.
-  @Test(arguments: [
-    ("", "", ""), ("rehearsal.json", "invalid", "valid"),
-    ("run-1/apps/record.json", #""found": "quorum""#, #""found": "classic""#),
-  ])
+  @Test(
+    .needs(.time),
+    arguments: [
+      ("", "", ""), ("rehearsal.json", "invalid", "valid"),
+      ("run-1/apps/record.json", #""found": "quorum""#, #""found": "classic""#),
+    ])
   func theSecondFormatIsCheckedAgain(file: String, text: String, replacement: String) throws {
     let directory = try BundleAccess.open(
       ProjectFiles.root + "/Tests/Fixtures/rehearsal-2.tar.gz", acceptsRehearsal: true)
@@ -55,7 +58,7 @@ import Testing
     #expect(statuses(of: files).first == (file.isEmpty ? .passed : .failed))
   }
 
-  @Test func anOverloadedMachineQualifiesThePauses() throws {
+  @Test(.needs(.time)) func anOverloadedMachineQualifiesThePauses() throws {
     let directory = try BundleAccess.open(
       ProjectFiles.root + "/Tests/Fixtures/rehearsal-2.tar.gz", acceptsRehearsal: true)
     let files = try #require(RehearsalFiles(at: directory))

@@ -4,6 +4,7 @@ import Foundation
 import Hosts
 import Judging
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -61,7 +62,7 @@ struct NightEvidenceTests {
     return verification.points.filter { $0.status == status }.map { $0.text }
   }
 
-  @Test func aBundleHasTheEvidenceAndVerifies() async throws {
+  @Test(.needs(.time)) func aBundleHasTheEvidenceAndVerifies() async throws {
     let others = [
       "runs/cell-1/explained/a.txt", "runs/cluster/explained/a.txt",
       "runs/cluster/nodes/n1/data/1.journal", "status.json.new",
@@ -89,7 +90,8 @@ struct NightEvidenceTests {
     #expect(throws: CommandFailure.self) { try BundleAccess.open(bundle) }
   }
 
-  @Test(arguments: ["summary.md", "runs/cluster/nodes/n1/logs/stdout.log", "notes.txt"])
+  @Test(
+    .needs(.time), arguments: ["summary.md", "runs/cluster/nodes/n1/logs/stdout.log", "notes.txt"])
   func aChangedOrAddedFileIsNamed(file: String) throws {
     try writeManifest()
     try write(file, text: "changed\n")
@@ -106,7 +108,7 @@ struct NightEvidenceTests {
     case plan = "summary.json: differs from the plan and the records"
   }
 
-  @Test(arguments: Edit.allCases)
+  @Test(.needs(.time), arguments: Edit.allCases)
   func aNewManifestDoesNotHide(edit: Edit) throws {
     var record = night.records[0]
     switch edit {
@@ -129,7 +131,7 @@ struct NightEvidenceTests {
     #expect(failures.contains { $0.hasPrefix(edit.rawValue) }, "\(failures)")
   }
 
-  @Test func aMissingRunFailsUnlessRetentionMayHaveRemovedIt() throws {
+  @Test(.needs(.time)) func aMissingRunFailsUnlessRetentionMayHaveRemovedIt() throws {
     try writeManifest()
     LocalHost().remove(path + "/runs/cell-1")
     #expect(texts(.failed) == ["runs/cell-1: in the manifest, but missing"])

@@ -4,6 +4,7 @@ import Harness
 import Judging
 import Nightly
 import Operations
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -33,6 +34,7 @@ struct RunOutcomeTests {
   }
 
   @Test(
+    .needs(.time),
     arguments: [lossy, clean, "dead-letters", "lost-unproved", "undrained-unproved"],
     [
       "", "mirrored:lost>0", "mirrored:valid", "mirrored:lost=0", "run:invalid", "run:unknown",

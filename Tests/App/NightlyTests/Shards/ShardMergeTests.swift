@@ -2,6 +2,7 @@ import Program
 import Hosts
 import Nightly
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -68,7 +69,7 @@ import Testing
     #expect(try target.nightIDs().isEmpty)
   }
 
-  @Test(arguments: [[1, 2, 3], [3, 1, 2], [2, 2, 3, 1, 3]])
+  @Test(.needs(.time), arguments: [[1, 2, 3], [3, 1, 2], [2, 2, 3, 1, 3]])
   func orderAndRepetitionDoNotMatter(order: [Int]) throws {
     let paths = try (1...3).map { try shard($0) }
     let before = try NightStore(existing: paths[0]).night(id)

@@ -1,5 +1,6 @@
 import Hosts
 import Store
+import TestNeeds
 import Testing
 
 @testable import Nightly
@@ -59,7 +60,7 @@ import Testing
     #expect(try all(in: index) == [second])
   }
 
-  @Test(arguments: Damage.allCases)
+  @Test(.needs(.time), arguments: Damage.allCases)
   func aDamagedIndexLosesNothingAndIsRepaired(damage: Damage) throws {
     _ = try NightIndex(bed.store)
     let file = bed.store.indexFile

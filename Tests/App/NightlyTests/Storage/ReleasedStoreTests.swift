@@ -3,6 +3,7 @@ import Program
 import CanonicalJSON
 import Hosts
 import Store
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -72,7 +73,7 @@ import Testing
     #expect(rebuilt == stored)
   }
 
-  @Test(arguments: [false, true])
+  @Test(.needs(.time), arguments: [false, true])
   func aRebuildKeepsANightVerifiable(isSigned: Bool) throws {
     _ = try NightPublisher.rebuild(store)
     let directory = store.directory(of: try #require(store.nightIDs().last))

@@ -3,6 +3,7 @@ import Harness
 import Hosts
 import Judging
 import Operations
+import TestNeeds
 import Testing
 
 /// Adds one failure to an honest history, before, during and long after each kind of fault. It may
@@ -55,7 +56,7 @@ import Testing
     }
   }
 
-  @Test func aFailurePassesOnlyWhereItsFaultCanCauseIt() async throws {
+  @Test(.needs(.time)) func aFailurePassesOnlyWhereItsFaultCanCauseIt() async throws {
     let all = try await onOwnThread {
       try Self.honestRuns().flatMap { run in
         try Self.combinations(of: run).map { (run.fault, run.target, $0) }

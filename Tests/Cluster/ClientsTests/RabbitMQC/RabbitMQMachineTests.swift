@@ -3,12 +3,13 @@ import ClientLogic
 import Harness
 import Operations
 import Sessions
+import TestNeeds
 import Testing
 
 @testable import Clients
 
 /// The outcomes of the second client, phase by phase, without a broker.
-@Suite struct RabbitMQMachineTests {
+@Suite(.needs(.rabbitMQ)) struct RabbitMQMachineTests {
   @Test func itOpensChannelAndConfirmsThenTakesCommands() {
     var bench = MachineBench()
     bench.feed(.start)

@@ -2,11 +2,12 @@ import AMQP
 import ClientLogic
 import Harness
 import Operations
+import TestNeeds
 import Testing
 
 @testable import Clients
 
-@Suite struct RabbitMQSubscriptionTests {
+@Suite(.needs(.rabbitMQ)) struct RabbitMQSubscriptionTests {
   @Test func aConsumerCancelsAndSubscribesUnderAnotherTag() {
     var bench = MachineBench.opened()
     bench.submit(.consume(OperationID(0), queue: "q", prefetch: 1))

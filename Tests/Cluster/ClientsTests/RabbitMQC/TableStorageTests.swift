@@ -1,11 +1,12 @@
 import AMQP
 import CRabbitMQ
+import TestNeeds
 import Testing
 
 @testable import Clients
 
 /// What rabbitmq-c makes of our field tables.
-@Suite struct TableStorageTests {
+@Suite(.needs(.rabbitMQ)) struct TableStorageTests {
   private static let everyKind: FieldTable = [
     "boolean": true, "int8": .int8(-8), "uint8": .uint8(200), "int16": .int16(-300),
     "uint16": .uint16(60_000), "int32": .int32(-70_000), "uint32": .uint32(4_000_000_000),

@@ -3,13 +3,14 @@ import Glibc
 import Harness
 import Hosts
 import SystemControl
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Systems
 
 /// Blocks of addresses on this machine, each with one owner.
-@Suite struct AddressBlockTests {
+@Suite(.needs(.processes)) struct AddressBlockTests {
   private let host = LocalHost()
 
   private func claim(

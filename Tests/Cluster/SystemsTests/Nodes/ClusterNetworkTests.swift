@@ -4,13 +4,14 @@ import Hosts
 import Operations
 import Relays
 import SystemControl
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Systems
 
 /// Addresses, ports and links of a run over several hosts.
-@Suite struct ClusterNetworkTests {
+@Suite(.needs(.processes)) struct ClusterNetworkTests {
   private let layout = NodeLayout(
     octet: 7, nodeCount: 3, directory: "/run",
     sites: [

@@ -2,13 +2,14 @@ import Environment
 import Harness
 import Hosts
 import Operations
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Systems
 
 /// What a run has on another host comes home, or is told of.
-@Suite struct DistantFilesTests {
+@Suite(.needs(.processes)) struct DistantFilesTests {
   private let tree = FakeTree()
   private let machine = LocalHost()
 

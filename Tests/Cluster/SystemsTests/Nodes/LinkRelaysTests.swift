@@ -3,13 +3,14 @@ import Harness
 import Hosts
 import Operations
 import Relays
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Systems
 
 /// Which relay is told what, with relays that only remember it.
-@Suite struct LinkRelaysTests {
+@Suite(.needs(.processes)) struct LinkRelaysTests {
   private let clock = LeapingClock()
   private let hosts: [ScriptedHost]
   private let told: [ScriptedRelay]

@@ -2,12 +2,13 @@ import Environment
 import Harness
 import Operations
 import SystemControl
+import TestNeeds
 import Testing
 
 @testable import Systems
 
 /// Recent kernels allow a netem that duplicates packets only as the one netem of a device.
-@Suite struct NetemBandsTests {
+@Suite(.needs(.processes)) struct NetemBandsTests {
   private static let doubles = LinkConditions(packets: PacketConditions(doubled: 10))
   private static let moreDoubles = LinkConditions(packets: PacketConditions(doubled: 20))
   private static let limitedDoubles = LinkConditions(

@@ -4,13 +4,14 @@ import Harness
 import Hosts
 import Operations
 import SystemControl
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Systems
 
 /// Boots that work, hang, end, are cured and are given up, at the lengths that they really have.
-@Suite struct NodeBootTests {
+@Suite(.needs(.processes)) struct NodeBootTests {
   private let n1 = NodeID(1)
 
   @Test func prepareJournalsTheMarkAndMakesDirectories() async throws {

@@ -3,13 +3,14 @@ import Glibc
 import Harness
 import Hosts
 import Operations
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Systems
 
 /// Kills, shutdowns, pauses and starts of nodes, and what the host says of them.
-@Suite struct NodeFaultTests {
+@Suite(.needs(.processes)) struct NodeFaultTests {
   private let n1 = NodeID(1)
 
   private func failure(

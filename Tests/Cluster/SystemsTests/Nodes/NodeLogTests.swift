@@ -3,13 +3,14 @@ import Hosts
 import LogScans
 import Operations
 import SystemControl
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Systems
 
 /// What is found in the logs of nodes, and from where on.
-@Suite struct NodeLogTests {
+@Suite(.needs(.processes)) struct NodeLogTests {
   private let n1 = NodeID(1)
   private let log = "/run/n1/logs/log"
   private let patterns = [

@@ -4,13 +4,14 @@ import Harness
 import Hosts
 import Operations
 import Locks
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Systems
 
 /// Whatever happens at the same time: after `stop` nothing runs, or it is named.
-@Suite struct NodeStopTests {
+@Suite(.needs(.processes)) struct NodeStopTests {
   private let n1 = NodeID(1)
 
   @Test func nodesEndByThemselvesAndWhatTheyNeedAfterThem() async throws {

@@ -3,13 +3,14 @@ import Harness
 import Hosts
 import Operations
 import SystemControl
+import TestNeeds
 import TestSupport
 import Testing
 
 @testable import Systems
 
 /// What hosts are told to do to packets, and how their answers are read.
-@Suite struct PacketCommandTests {
+@Suite(.needs(.processes)) struct PacketCommandTests {
   private let sites = (1...3).map { number in
     PacketFilter.Site(
       node: NodeID(UInt32(number)), host: LocalHost(), address: "10.0.0.\(number)",

@@ -5,6 +5,7 @@ import Operations
 import Relays
 import Sockets
 import SystemControl
+import TestNeeds
 import TestSupport
 import Testing
 
@@ -12,7 +13,7 @@ import Testing
 import TestSupport
 
 /// Links of a system over a real relay, without a broker.
-@Suite struct RelayedSystemTests {
+@Suite(.needs(.processes)) struct RelayedSystemTests {
   private let n1 = NodeID(1)
   private let n2 = NodeID(2)
 

@@ -1,6 +1,7 @@
 import Configurations
 import Environment
 import Harness
+import TestNeeds
 import Testing
 import YAMLDocuments
 
@@ -141,13 +142,15 @@ import YAMLDocuments
 
   /// A file with one changed byte is refused at a line or gives a safe result, and neither shows
   /// the password or the host.
-  @Test(arguments: [
-    "heartbeat = 30 # c\nssl_options.password = 's3cr3t/pw'\nx.url = amqp://prod-host:1\n",
-    """
-    [{rabbit, [{a, #{b => {16#f, 0.5, $c}}}, {default_pass, <<"s3cr3t/pw">>}]}, % c
-     {rabbitmq_shovel, [{uris, ["amqp://prod-host:1", 'r@prod-host']}]}].
-    """,
-  ])
+  @Test(
+    .needs(.time),
+    arguments: [
+      "heartbeat = 30 # c\nssl_options.password = 's3cr3t/pw'\nx.url = amqp://prod-host:1\n",
+      """
+      [{rabbit, [{a, #{b => {16#f, 0.5, $c}}}, {default_pass, <<"s3cr3t/pw">>}]}, % c
+       {rabbitmq_shovel, [{uris, ["amqp://prod-host:1", 'r@prod-host']}]}].
+      """,
+    ])
   func mutationsLeakNothing(text: String) throws {
     var generator = SeededGenerator(seed: 35)
     let alphabet = Array("\n\r #%'\"\\$(){}[]<>,.=-a0".utf8)

@@ -1,5 +1,6 @@
 import CanonicalJSON
 import Harness
+import TestNeeds
 import Testing
 import YAMLDocuments
 
@@ -93,14 +94,16 @@ import YAMLDocuments
   }
 
   /// The name is `stoat.kill.plain`.
-  @Test(arguments: [
-    ("", true), ("kill", true), ("^kill", false), (#"^stoat\.[a-z]{4}\.(quorum|plain)$"#, true),
-    (#"^(?!amq\.|reply_).*"#, true), ("^(?!sto)", false), ("^(?!.*plain$)", false),
-    ("(?i)KILL", true), ("KILL", false), (#"\bkill\b"#, true),
-    (#"\bill"#, false), (#"^[\w.-]+$"#, true), ("^[^.]+$", false), ("l{3,}", false),
-    ("^[[:alpha:]]+?[.]", true), (#"\Qt.k\E"#, true), ("a{", false),
-    ("(?<!plain)$", false), ("(?<!dlq)$", true), ("^(.*)*(.*)*[xy]$", false),
-  ])
+  @Test(
+    .needs(.time),
+    arguments: [
+      ("", true), ("kill", true), ("^kill", false), (#"^stoat\.[a-z]{4}\.(quorum|plain)$"#, true),
+      (#"^(?!amq\.|reply_).*"#, true), ("^(?!sto)", false), ("^(?!.*plain$)", false),
+      ("(?i)KILL", true), ("KILL", false), (#"\bkill\b"#, true),
+      (#"\bill"#, false), (#"^[\w.-]+$"#, true), ("^[^.]+$", false), ("l{3,}", false),
+      ("^[[:alpha:]]+?[.]", true), (#"\Qt.k\E"#, true), ("a{", false),
+      ("(?<!plain)$", false), ("(?<!dlq)$", true), ("^(.*)*(.*)*[xy]$", false),
+    ])
   func patternsAreSearchedFor(pattern: String, matches: Bool) throws {
     let result = try ProfiledQueues(definitions: Self.file(pattern: pattern))
     #expect(result.classic.policy.isEmpty != matches)

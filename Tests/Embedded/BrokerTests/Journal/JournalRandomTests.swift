@@ -1,9 +1,10 @@
 import Broker
 import Environment
 import Foundation
+import TestNeeds
 import Testing
 
-@Suite("Journal: random runs")
+@Suite("Journal: random runs", .needs(.time))
 struct JournalRandomTests {
   /// More of them in a soak, best in a release build.
   private static let steps =

@@ -1,6 +1,7 @@
 import AMQP
 import Broker
 import Environment
+import TestNeeds
 import Testing
 
 /// What the cluster promises, sentence by sentence.
@@ -253,7 +254,7 @@ import Testing
   }
 
   /// After a thousand changes the catalogue is in a snapshot.
-  @Test(arguments: [1, 1_100] as [Int32])
+  @Test(.needs(.time), arguments: [1, 1_100] as [Int32])
   func `policies are known to all nodes and outlive them`(changes: Int32) throws {
     var cluster = try NodeCluster()
     _ = cluster.addGuest(at: 1)

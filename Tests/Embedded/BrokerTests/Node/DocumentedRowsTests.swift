@@ -1,6 +1,7 @@
 import AMQP
 import Broker
 import Environment
+import TestNeeds
 import Testing
 
 /// What is said of RabbitMQ's queues (docs/results.md), asked of this broker.
@@ -85,7 +86,9 @@ import Testing
   }
 
   /// A vote that nobody wins is repeated after one to two seconds.
-  @Test func `deliveries pause while another leader is elected, and not for long`() throws {
+  @Test(.needs(.time)) func `deliveries pause while another leader is elected, and not for long`()
+    throws
+  {
     let pauses = try (1...5 as ClosedRange<UInt64>).map { try pause(seed: $0) }
     #expect(pauses.contains { $0 > .zero })
     #expect(pauses.allSatisfy { $0 < .milliseconds(2_500) }, "\(pauses)")

@@ -1,6 +1,7 @@
 import AMQP
 import Broker
 import Environment
+import TestNeeds
 import Testing
 
 /// Random runs: nodes lose power and come back, connections are cut, publishers and a consumer go
@@ -123,7 +124,7 @@ import Testing
     }
   }
 
-  @Test(arguments: 1...8 as ClosedRange<UInt64>)
+  @Test(.needs(.time), arguments: 1...8 as ClosedRange<UInt64>)
   func `a quorum queue loses nothing that was confirmed`(seed: UInt64) throws {
     var run = try Run(seed: seed, FirstDayTests.quorum)
     for step in 0..<400 {

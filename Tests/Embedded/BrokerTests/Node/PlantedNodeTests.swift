@@ -1,6 +1,7 @@
 import AMQP
 import Broker
 import Environment
+import TestNeeds
 import Testing
 
 /// Mistakes made on purpose are seen, and without them the same story ends well.
@@ -52,7 +53,7 @@ import Testing
     }
   }
 
-  @Test func `M8 loses what somebody held when the log became a snapshot`() throws {
+  @Test(.needs(.time)) func `M8 loses what somebody held when the log became a snapshot`() throws {
     for planted in [[], .snapshotWithoutHeld] as [PlantedBugs] {
       var cluster = try NodeCluster(1, planted: planted)
       let guest = cluster.addGuest(at: 0)

@@ -1,6 +1,7 @@
 import AMQP
 import Broker
 import Environment
+import TestNeeds
 import Testing
 
 /// Restarts and repeated metadata changes must not remove what clients rely on. Seat 0 leads the
@@ -33,7 +34,8 @@ import Testing
     #expect(cluster.depth(of: "q", on: 2) == 3)
   }
 
-  @Test func `a node whose snapshot holds all metadata serves clients after a restart`() throws {
+  @Test(.needs(.time))
+  func `a node whose snapshot holds all metadata serves clients after a restart`() throws {
     var cluster = try NodeCluster()
     _ = cluster.addGuest(at: 0)
     for number in 1...1_100 as ClosedRange<UInt64> {

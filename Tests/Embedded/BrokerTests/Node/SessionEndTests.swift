@@ -1,6 +1,7 @@
 import AMQP
 import Broker
 import Environment
+import TestNeeds
 import Testing
 
 /// What is left of a channel once its client, its node or the way to its queue is gone.
@@ -19,7 +20,7 @@ import Testing
   }
 
   /// The leader dies at some time after a client has published and left.
-  @Test(arguments: Array(stride(from: 0, through: 6_000, by: 250)))
+  @Test(.needs(.time), arguments: Array(stride(from: 0, through: 6_000, by: 250)))
   func `what a client published before it left is in the queue once, and nobody goes on about it`(
     microseconds: Int
   ) throws {

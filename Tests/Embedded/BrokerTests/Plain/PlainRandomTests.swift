@@ -1,6 +1,7 @@
 import Broker
 import Environment
 import Foundation
+import TestNeeds
 import Testing
 
 @Suite("Plain queue: random commands")
@@ -9,7 +10,9 @@ struct PlainRandomTests {
   private static let steps =
     ProcessInfo.processInfo.environment["STOAT_PLAIN_STEPS"].flatMap(UInt64.init) ?? 20_000
 
-  @Test("Every message is in one place, in its order, and the journal has what is persistent")
+  @Test(
+    "Every message is in one place, in its order, and the journal has what is persistent",
+    .needs(.time))
   func agreement() throws {
     let length: UInt64 = 500
     for seed in 0..<Self.steps / length {

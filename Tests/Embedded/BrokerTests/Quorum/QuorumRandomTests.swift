@@ -1,6 +1,7 @@
 import Broker
 import Environment
 import Foundation
+import TestNeeds
 import Testing
 
 @Suite("Quorum queue: random commands")
@@ -9,7 +10,9 @@ struct QuorumRandomTests {
   private static let steps =
     ProcessInfo.processInfo.environment["STOAT_QUORUM_STEPS"].flatMap(UInt64.init) ?? 9_000
 
-  @Test("The queue does what the plainest one does, on two replicas, with snapshots in between")
+  @Test(
+    "The queue does what the plainest one does, on two replicas, with snapshots in between",
+    .needs(.time))
   func agreement() {
     let length: UInt64 = 600
     var seen = Set<String>()

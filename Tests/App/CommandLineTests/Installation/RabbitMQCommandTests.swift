@@ -1,75 +1,15 @@
 import Environment
 import Glibc
 import Hosts
+import TestNeeds
 import TestSupport
 import Testing
 
 /// `stoat rabbitmq` without a network: downloads come from scripts that stand in for the tools.
-@Suite struct RabbitMQCommandTests {
-  private let scratch: ScratchDirectory
-  private let host = LocalHost()
+@Suite(.needs(.processes)) struct RabbitMQCommandTests: InstallationTesting {
+  let scratch: ScratchDirectory
 
   init() throws { scratch = try ScratchDirectory() }
-
-  private var cache: String { scratch.file("cache/stoat") }
-
-  private var environment: [String: String] {
-    ["XDG_CACHE_HOME": scratch.file("cache"), "PATH": scratch.file("bin") + ":/usr/bin:/bin"]
-  }
-
-  private var leftovers: [String] { host.directoryEntries(cache).filter { $0 != "install.lock" } }
-
-  private func stoat(
-    _ arguments: [String], with variables: [String: String] = [:]
-  ) async throws -> CommandResult {
-    try await StoatProgram.run(
-      arguments, in: scratch.path, environment: environment.merging(variables) { _, new in new })
-  }
-
-  private func install(_ arguments: String...) async throws -> CommandResult {
-    try await stoat(["rabbitmq", "install"] + arguments)
-  }
-
-  /// The words of a version's line in the list.
-  private func listed(_ version: String) async throws -> [String] {
-    let lines = try await stoat(["rabbitmq", "list"]).output.textLines
-    return lines.map { $0.fields(separatedBy: " ") }.last { $0.first == version } ?? []
-  }
-
-  /// Writes an executable file.
-  private func write(_ name: String, _ text: String = "") throws {
-    let path = scratch.file(name)
-    try host.makeDirectory(path.cut(atLast: "/")?.before ?? scratch.path)
-    try host.write(text, to: path, mode: 0o755)
-  }
-
-  private func writeErlang(_ root: String, version: String) throws {
-    for name in ["erl", "epmd", "erl_call"] { try write("\(root)/bin/\(name)") }
-    try write("\(root)/releases/1/OTP_VERSION", version + "\n")
-  }
-
-  private func writeRabbitMQ(_ tree: String, version: String) throws {
-    try write("\(tree)/sbin/rabbitmq-server")
-    try write("\(tree)/plugins/rabbit-1/ebin/rabbit.app", "{vsn, \"\(version)\"}")
-  }
-
-  private func writeArchive(_ name: String, version: String) async throws {
-    try writeRabbitMQ("tree/server", version: version)
-    let tar = Command(
-      "/bin/tar", ["-czf", scratch.file(name), "-C", scratch.file("tree"), "server"],
-      environment: environment)
-    let result = try await host.run(tar, timeout: .seconds(60))
-    try #require(result.succeeded, "\(result.errors)")
-  }
-
-  /// A conda prefix with 3.13.7, and a micromamba that copies it and then runs `ending`.
-  private func writeMicromamba(then ending: String = "") throws {
-    try writeRabbitMQ("prefix/lib/rabbitmq", version: "3.13.7")
-    try writeErlang("prefix/lib/erlang", version: "26.2.5")
-    try write("prefix/bin/rabbitmq-server")
-    try write("prefix/conda-meta/rabbitmq-server-3.13.7-h1_0.json")
-    try write("bin/micromamba", "#!/bin/sh\necho \"$@\" >>calls\ncp -r prefix \"$4\"\n\(ending)\n")
-  }
 
   @Test func concurrentInstallationsFromCondaForgeDownloadOnce() async throws {
     try writeMicromamba()
@@ -156,6 +96,40 @@ import Testing
     #expect(leftovers == ["rabbitmq-3.13.2", "rabbitmq-3.13.7"])
   }
 
+  @Test func aSeriesSelectsTheAlphaInstalledLastUntilItIsReleased() async throws {
+    try writeErlang("otp", version: "27.3")
+    let (first, second) = ("4.4.0-alpha.fd044249", "4.4.0-alpha.1b7c90aa")
+    for version in [first, second, "4.4.0"] {
+      try await writeArchive(version + ".tar.gz", version: version)
+    }
+    let steps = [
+      (first, first), (second, second), (first, first), ("4.4.0", "4.4.0"), (second, "4.4.0"),
+    ]
+    for (installed, selected) in steps {
+      #expect(try await install(installed + ".tar.gz", "--erlang", "otp").succeeded)
+      // Without start scripts, the error names the directory that was selected.
+      let scripts = leftovers.map { "\(cache)/\($0)/home" + "/sbin/rabbitmq-server" }
+      for script in scripts { chmod(script, 0o644) }
+      let result = try await stoat(["compare", "--rabbitmq", "4.4"])
+      #expect(result.errors.contains("rabbitmq-\(selected)/home"), "\(result.errors)")
+      for script in scripts { chmod(script, 0o755) }
+    }
+  }
+
+  @Test(arguments: [("4.2.0+beta.4.1017.g5b09e55", true), ("4.4.0-alpha.fd044249", false)])
+  func aVersionFromAGitTagGetsAWarning(version: String, warns: Bool) async throws {
+    try writeErlang("otp", version: "27.3")
+    try await writeArchive("a.tar.gz", version: version)
+    let commands = [
+      ["rabbitmq", "install", "a.tar.gz", "--erlang", "otp"], ["doctor"],
+      ["compare", "--rabbitmq", version, "--dry-run"],
+    ]
+    for command in commands {
+      let result = try await stoat(command)
+      #expect((result.output + result.errors).contains("PROJECT_VERSION") == warns, "\(command)")
+    }
+  }
+
   @Test func invalidArchivesAreRejected() async throws {
     try write("text.tar.gz", "not an archive")
     try await writeArchive("path.tar.gz", version: "3.13.7/../../x")
@@ -169,6 +143,9 @@ import Testing
     arguments: [
       [], ["latest"], ["3.13.7; id"], ["3.13.*"], ["3.11"], ["../3.13.7"], ["missing.tar.xz"],
       ["3.13.7", "--from", "debian"], ["3.13.7", "--from", "archive"], ["3.13.7", "--erlang", "."],
+      ["http://127.0.0.1:1/a.tar.xz"], ["http://127.0.0.1:1/a.tar.xz", "--sha256", "abc"],
+      ["ftp://127.0.0.1:1/a.tar.xz", "--sha256", String(repeating: "a", count: 64)],
+      ["3.13.7", "--sha256", String(repeating: "a", count: 64)],
     ] as [[String]])
   func usageErrorsChangeNothing(arguments: [String]) async throws {
     try writeMicromamba()

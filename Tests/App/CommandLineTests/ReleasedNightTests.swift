@@ -1,0 +1,69 @@
+import CanonicalJSON
+import Hosts
+import TestNeeds
+import TestSupport
+import Testing
+
+/// The night over SSH in Tests/Fixtures/14fbb79a keeps its IDs and acceptances, and the other files
+/// of that release still open. No command here contacts a host.
+@Suite(.needs(.processes)) struct ReleasedNightTests {
+  private let fixtures = ProjectFiles.root + "/Tests/Fixtures/14fbb79a/"
+  private let scratch: ScratchDirectory
+
+  init() throws { scratch = try ScratchDirectory() }
+
+  @Test func theSignedNightVerifies() async throws {
+    let output = try await expectExit(
+      0, "verify", fixtures + "signed.tar.gz", "--signers", fixtures + "signers")
+    #expect(output.contains("release-fixture"))
+  }
+
+  @Test func theStoreRebuildsToTheSameAcceptedFindings() async throws {
+    try await unpack("nightly.tar.gz")
+    let summary = scratch.file("store/nights/first/summary.json")
+    for file in [scratch.file("store/index.sqlite"), summary] { LocalHost().remove(file) }
+    try await expectExit(0, "nightly", "--store", "store", "--rebuild")
+    let rebuilt = JSONReader(try JSONValue(parsing: LocalHost().readText(summary) ?? ""), path: "")
+    let findings = try rebuilt.array("findings").map {
+      try [$0.string("id"), $0.string("cell"), $0.string("accepted")]
+    }
+    let released = [
+      ["1c2bb928", "6fe2e9b8cb7c", "Accepted by ID"],
+      ["c4bcd2c2", "262d253bdead", "Accepted by fields"],
+    ]
+    #expect(findings == released && rebuilt.value["exit_code"] == .integer(0))
+  }
+
+  @Test func theNightlyFilesKeepTheirCells() async throws {
+    try await unpack("nightly.tar.gz")
+    let hosts = try await expectExit(0, "nightly", "nightly.yaml", "--dry-run")
+    #expect(hosts.contains("6fe2e9b8cb7c") && hosts.contains("262d253bdead"), "\(hosts)")
+    let template = try await expectExit(0, "nightly", fixtures + "init.yaml", "--dry-run")
+    #expect(template.contains("8084d46bda1e"), "\(template)")
+  }
+
+  @Test func theExportsKeepTheirVerdicts() async throws {
+    try await unpack("exports.tar.gz")
+    try await expectExit(1, "check", "run.jsonl")
+    try await expectExit(0, "check", "run.stoat.partition.quorum.edn")
+  }
+
+  @Test(arguments: ["verify", "check", "report"])
+  func theTracedRunOpens(command: String) async throws {
+    try await expectExit(0, command, fixtures + "traced.tar.gz")
+  }
+
+  @discardableResult
+  private func expectExit(_ code: Int32, _ arguments: String...) async throws -> String {
+    let result = try await StoatProgram.run(arguments, in: scratch.path)
+    #expect(result.ending == .exited(code), "\(arguments)\n\(result.output)\(result.errors)")
+    return result.output
+  }
+
+  private func unpack(_ archive: String) async throws {
+    let tar = Command(
+      "/bin/tar", ["--no-same-owner", "-xzf", fixtures + archive],
+      environment: ["PATH": "/usr/bin:/bin"], workingDirectory: scratch.path)
+    try #require(await LocalHost().run(tar, timeout: .seconds(60)).succeeded)
+  }
+}
