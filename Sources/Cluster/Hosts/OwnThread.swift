@@ -19,11 +19,15 @@ package func onOwnThread<Value: Sendable, Failure: Error>(
 package func startOwnThread(_ body: @escaping @Sendable () -> Void) -> Bool {
   let work = Unmanaged.passRetained(ThreadWork(body))
   var thread = pthread_t()
-  guard pthread_create(&thread, nil, threadMain, work.toOpaque()) == 0 else {
+  // glibc's pthread_detach can read the unmapped stack of a thread that has just ended.
+  var attributes = pthread_attr_t()
+  pthread_attr_init(&attributes)
+  defer { pthread_attr_destroy(&attributes) }
+  pthread_attr_setdetachstate(&attributes, Int32(PTHREAD_CREATE_DETACHED))
+  guard pthread_create(&thread, &attributes, threadMain, work.toOpaque()) == 0 else {
     work.release()
     return false
   }
-  pthread_detach(thread)
   return true
 }
 
