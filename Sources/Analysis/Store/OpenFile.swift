@@ -126,7 +126,11 @@ package final class OpenFile: Sendable {
     at offset: Int, count: Int, into buffer: inout [UInt8]
   ) throws(StoreError) {
     if buffer.count < count {
-      buffer.append(contentsOf: repeatElement(0, count: count - buffer.count))
+      // Filling it element by element takes a tenth of a second per read in a debug build.
+      buffer = [UInt8](unsafeUninitializedCapacity: count) { bytes, initialized in
+        if let start = bytes.baseAddress { memset(start, 0, count) }
+        initialized = count
+      }
     }
     var filled = 0
     while filled < count {
