@@ -43,11 +43,16 @@ class ApiError(OSError):
         self.text = text
 
 
+def packaged() -> dict[str, Path]:
+    """The directory of Debian's installed package, by its version."""
+    homes = Path("/usr/lib/rabbitmq/lib").glob("rabbitmq_server-*")
+    return {home.name.removeprefix("rabbitmq_server-"): home for home in homes}
+
+
 def installations() -> dict[str, tuple[Path, Path]]:
     """The directories of RabbitMQ's scripts and of Erlang's programs, by RabbitMQ version."""
     found = {}
-    for home in Path("/usr/lib/rabbitmq/lib").glob("rabbitmq_server-*"):
-        version = home.name.removeprefix("rabbitmq_server-")
+    for version, home in packaged().items():
         found[version] = (home / "sbin", Path("/usr/lib/erlang/bin"))
     for tree in CACHE.glob("rabbitmq-*"):
         found[tree.name.removeprefix("rabbitmq-")] = (tree / "home/sbin", tree / "erlang/bin")
@@ -56,8 +61,7 @@ def installations() -> dict[str, tuple[Path, Path]]:
 
 def resolved(version: str) -> str:
     """The version itself, or for `system` that of Debian's installed package."""
-    packaged = (name for name, (home, _) in installations().items() if home.is_relative_to("/usr"))
-    return next(packaged) if version == "system" else version
+    return next(iter(packaged())) if version == "system" else version
 
 
 def free_ports(count: int) -> list[int]:

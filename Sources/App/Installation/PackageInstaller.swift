@@ -80,7 +80,7 @@ package struct PackageInstaller: Sendable {
           + "https://mamba.readthedocs.io/en/latest/installation/micromamba-installation.html and "
           + "put it in PATH or set MAMBA_EXE.")
     }
-    lines.append("Or download the generic-unix archive and run stoat rabbitmq install FILE.")
+    lines.append("You can also install its generic-unix archive: stoat rabbitmq install FILE.")
     return CommandFailure(ExitStatus.unavailable, lines.joined(separator: "\n  "))
   }
 

@@ -62,7 +62,7 @@ struct RabbitMQInstall: AsyncParsableCommand {
   var from: String?
 
   @Option(
-    help: "A generic-unix archive (.tar.xz or .tar.gz) with that version. (default: download)",
+    help: "The path or URL of a generic-unix archive with that version. (default: download)",
     completion: .file())
   var archive: String?
 

@@ -82,7 +82,7 @@ import Testing
     "--system embedded --cuts nft", "--rabbitmq 4.0.5 --queue-types mirrored",
     "--rabbitmq 4.9.9 --queue-types mirrored", "--rabbitmq 3.8.9 --queue-types stream",
     "--upgrade-to 4.0.5 --scenario rolling-upgrade", "--client rabbitmq-c --workload routing",
-    "--system embedded --policy queue-mode=lazy", "--khepri",
+    "--system embedded --policy queue-mode=lazy", "--rabbitmq 3.10.8 --khepri",
     "--attach amqp://127.0.0.1:1 --scenario rolling-upgrade",
   ])
   func optionsThatTheSystemCannotSupport(options: String) async throws {

@@ -29,7 +29,12 @@ import Testing
     let some = try await SeveralHosts(2)
     let home = some.servers[0].home
     try await LocalHost().write("#!/bin/sh\necho Linux mips\n", to: "\(home)/uname", mode: 0o755)
-    try await LocalHost().write("PATH=\(home):$PATH\n", to: "\(home)/.bashrc", mode: 0o600)
+    // A forced command sets the PATH whatever the user's shell is.
+    let server = some.servers[0]
+    let command = try server.scratch.script(
+      "login", #"PATH=$HOME:$PATH exec /bin/sh -c "$SSH_ORIGINAL_COMMAND""#)
+    let key = try #require(LocalHost().readText(server.key + ".pub"))
+    try server.scratch.write("authorized_keys", "command=\"\(command)\" \(key)")
     let text = try await refusal(some)
     #expect(text.hasPrefix("host a: the host runs Linux mips"), "\(text)")
   }

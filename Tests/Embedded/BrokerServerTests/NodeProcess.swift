@@ -49,12 +49,14 @@ final class NodeProcess: Sendable {
   }
 
   /// Gives it less of the processors than others get; 19 is the least that there is.
-  func starve(_ niceness: Int) throws {
+  func starve(_ niceness: Int) async throws {
     let text = "\(niceness)"
     let file = open("/proc/\(process.pid)/autogroup", O_WRONLY)
     defer { close(file) }
-    try #require(
-      Glibc.write(file, text, text.utf8.count) > 0, "this kernel has no groups of processes")
+    try #require(file >= 0, "this kernel has no groups of processes")
+    // Without root, the kernel accepts one such change every 100 ms.
+    let isChanged = await eventually { Glibc.write(file, text, text.utf8.count) > 0 }
+    try #require(isChanged)
   }
 
   var log: String { LocalHost().readText(directory.file("\(settings.name).log")) ?? "" }

@@ -29,7 +29,7 @@ import Testing
       queue: "q", durable: true, arguments: ["x-queue-type": "quorum"])
     _ = try await client.perform(.declare(declaration))
 
-    for node in nodes { try node.starve(Self.niceness) }
+    for node in nodes { try await node.starve(Self.niceness) }
     let busy = try (0..<2).map { place in
       try LocalHost().spawn(
         Daemon(

@@ -32,7 +32,8 @@ import Testing
          "destination_type": "queue", "routing_key": "", "arguments": {"x-match": "some"}}]}
       """)
     let result = try await StoatProgram.run(
-      ["assess", "--definitions", "d.json", "--scenario", "none", "--load", "1h"],
+      ["assess", "--definitions", "d.json", "--scenario", "none", "--load", "1h"]
+        + TestedRabbitMQ.options,
       in: scratch.path, timeout: .seconds(300))
     #expect(result.ending == .exited(2), "\(result.output)\(result.errors)")
     let name = try #require(LocalHost().directoryEntries(scratch.file("runs")).first)

@@ -46,7 +46,7 @@ import Testing
     try ResultsFile.read(Paths.text(of: scratch.file("runs/latest/results.json"))).run.changes
   }
 
-  @Test func aStreamIsCutOffAndGetsItsWipedReplicaBackUnderKhepri() async throws {
+  @Test(.needs(.root)) func aStreamIsCutOffAndGetsItsWipedReplicaBackUnderKhepri() async throws {
     let scenario = try scratch.write(
       "s.yaml",
       """

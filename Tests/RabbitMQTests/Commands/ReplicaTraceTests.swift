@@ -5,9 +5,12 @@ import Testing
 
 /// `--trace` on a version whose replicas diverge.
 @Suite(.needs(.rabbitMQ)) struct ReplicaTraceTests {
-  @Test func theTracesFindADivergenceAndAgreeWithTheHistory() async throws {
-    let version = LocalHost().isDirectory(TestedRabbitMQ.home(of: "3.13.7")) ? "3.13.7" : "4.0.5"
+  @Test(
+    .enabled(
+      if: LocalHost().isDirectory(TestedRabbitMQ.home(of: "3.13.7")),
+      "needs RabbitMQ 3.13.7, which make test installs with micromamba"))
+  func theTracesFindADivergenceAndAgreeWithTheHistory() async throws {
     try await expectProgram(
-      "Tests/Programs/replica_traces.py", [version], prints: "ok: the replicas of")
+      "Tests/Programs/replica_traces.py", ["3.13.7"], prints: "ok: the replicas of")
   }
 }

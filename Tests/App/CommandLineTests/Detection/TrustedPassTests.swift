@@ -188,7 +188,7 @@ import Testing
       "plan --kinds quorum --policy delayed-retry-min=300000", exits: 0)
     #expect(plan.contains("delayed-retry-min") && !plan.contains("\"delayed-retry-min\": 300000"))
     let refusal = try await scratch.expectRun(
-      "compare --kinds quorum --queue-arg delivery-limit=-1", exits: 64)
+      "compare --rabbitmq 3.10.8 --kinds quorum --queue-arg delivery-limit=-1", exits: 64)
     #expect(refusal.contains("only in versions from 4.0"))
   }
 }
