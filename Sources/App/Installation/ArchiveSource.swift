@@ -39,7 +39,9 @@ package struct ArchiveSource: Sendable {
   /// Downloads the archive if necessary, and verifies it.
   func fetch(in session: InstallSession) async throws -> (path: String, checksum: String) {
     let path = scheme == nil ? Paths.absolute(location) : try await download(in: session)
-    let checksum = try FileDigest.text(of: path)
+    guard let checksum = try? FileDigest.text(of: path) else {
+      throw CommandFailure(ExitStatus.corrupt, "cannot read \(name): check its permissions")
+    }
     if let expectedChecksum, checksum != expectedChecksum {
       throw CommandFailure(
         ExitStatus.corrupt,
