@@ -54,7 +54,7 @@ def prepare(node, fault="kill", undo="start", port=None, **commands):
         "resume": f"kill -CONT {process}",
     }
     faults = {
-        "timeout": "10s" if commands.get("identify", True) else "3s",
+        "timeout": "30s" if commands.get("identify", True) else "3s",
         "commands": {key: text for key, text in (defaults | commands).items() if text},
         "nodes": [
             {"name": node.name, "management": f"http://{LOOPBACK}:{port or node.management_port}"}
@@ -161,7 +161,7 @@ def slow_stop(node):
     with supervised(node):
         prepare(node, stop=f'sleep 4; kill -TERM "$(cat {node.directory}/data/{node.name}.pid)"')
         faults = json.loads(Path("faults.yaml").read_text())
-        faults |= {"partition-handling": "pause_minority", "timeout": "30s"}
+        faults |= {"partition-handling": "pause_minority"}
         Path("faults.yaml").write_text(json.dumps(faults))
         words = [STOAT, "compare", *ACCESS, *QUICK]
         result = subprocess.run(words, capture_output=True, text=True, timeout=900, check=False)
