@@ -117,6 +117,7 @@ soak: test-build
 	scripts/soak/traces
 	scripts/soak/failpoints
 	scripts/soak/nightly
+	scripts/soak/accidents
 	scripts/soak/slurm
 
 # Ratios measured side by side: recording against a plain write, checking against a plain pass, our

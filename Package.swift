@@ -664,7 +664,7 @@ let targets: [Target] = [
     [
       "Environment", "CanonicalJSON", "Features", "Harness", "Configurations",
       "RecordingProxy", "Report", "Program", "Requests", "Procedures", "Rehearsal", "TestSupport",
-      "Evidence", "Applications", "Store", "AMQP", "TestNeeds",
+      "RunFiles", "Evidence", "Applications", "Store", "AMQP", "TestNeeds",
     ]),
   tests(
     .unit, "Tests/App/OracleTests",

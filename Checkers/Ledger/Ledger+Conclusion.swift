@@ -153,20 +153,7 @@ extension Ledger {
         $0.witness(subject, to: proof, "never reached the dead-letter queue; \(emptied)")
       }
     }
-    for subject in inReportingOrder(tally.lost, of: place, goneAt: proof, under: effects) {
-      report(\.lost, of: place) {
-        let date = $0.lossDate(of: subject, in: place, goneAt: proof)
-        let passed = date.map { "later messages had overtaken it by \($0.text); " } ?? ""
-        return $0.witness(
-          subject, to: date ?? proof, "was never delivered; \(passed)\(emptied)\(tally.lossDoubt)")
-      }
-    }
-    for subject in tally.dropped.sorted(by: { $0.operation < $1.operation }) {
-      report(\.dropped, of: place) {
-        $0.witness(
-          subject, to: proof, "was requeued, then disappeared without an ack; \(emptied)")
-      }
-    }
+    reportLosses(tally, of: place, under: effects)
     for subject in tally.lostLetters.sorted(by: { $0.operation < $1.operation }) {
       report(\.lostLetters, of: place) {
         $0.witness(
@@ -183,32 +170,8 @@ extension Ledger {
     }
   }
 
-  private func lossDate(of subject: Tally.Subject, in place: Int, goneAt: Instant) -> Instant? {
-    lossDates?.date(
-      confirmedAt: messages[subject.slot].endedAt ?? goneAt, in: queues[place].description)
-  }
-
-  /// In publish order, except that the first loss that no failure can explain gets a witness. The
-  /// witnesses decide whether a queue's losses are documented.
-  private func inReportingOrder(
-    _ lost: [Tally.Subject], of place: Int, goneAt: Instant, under effects: FaultEffects
-  ) -> [Tally.Subject] {
-    var sorted = lost.sorted { $0.operation < $1.operation }
-    let last = criteria.witnessLimit - 1
-    guard criteria.rules >= .effects, last > 0, last < sorted.count else { return sorted }
-    let causes = effects.only(
-      Exemption.documentedLoss.causes, in: faults.scope(of: queues[place].description))
-    let unexplained = sorted.firstIndex { subject in
-      !causes.occur(
-        from: Instant(nanoseconds: messages[subject.slot].invokedAt),
-        to: lossDate(of: subject, in: place, goneAt: goneAt) ?? goneAt)
-    }
-    if let unexplained, unexplained > last { sorted.swapAt(last, unexplained) }
-    return sorted
-  }
-
   /// When a queue, and those that get its dead letters, were last proved empty.
-  private func emptiness(of place: Int) -> (Instant, String) {
+  func emptiness(of place: Int) -> (Instant, String) {
     var last = Instant.zero
     var texts: [String] = []
     for queue in routes[place] {
@@ -233,7 +196,7 @@ extension Ledger {
     return ([state] + passage.letters.compactMap { $0 }).compactMap(\.seenAt).min()
   }
 
-  private func witness(_ subject: Tally.Subject, to: Instant, _ text: WitnessText) -> Witness {
+  func witness(_ subject: Tally.Subject, to: Instant, _ text: WitnessText) -> Witness {
     let state = messages[subject.slot]
     let invokedAt = Instant(nanoseconds: state.invokedAt)
     let client = subject.message.client

@@ -9,16 +9,17 @@ extension Ledger {
     let received = queue.totals.confirmed + queue.totals.lettersIn
     let exercise = queue.exercise
     let totals = queue.totals
-    var losses = sum(queue.lost, queue.dropped)
+    var losses = queue.lost
     // Elsewhere a lost dead letter is a violation of `dead-letters`, which the plan asks for.
     if criteria.atMostOnceSources.contains(where: { $0.queue == queue.description.id }) {
       losses.add(queue.lostLetters)
     }
+    var atLeastOnce = finding(
+      .atLeastOnce, of: queue, losses, doubt: undrainedDoubt(of: queue),
+      exercises: [Exercise(.confirmedMessages, totals.confirmed)])
+    atLeastOnce.undocumentedLosses = queue.undocumentedLosses
     return [
-      finding(
-        .atLeastOnce, of: queue, losses, doubt: undrainedDoubt(of: queue),
-        exercises: [Exercise(.confirmedMessages, totals.confirmed)]
-      ).exempting(queue.drops, under: criteria.rules),
+      atLeastOnce.exempting(queue.drops, under: criteria.rules),
       deadLetters(of: queue),
       finding(
         .integrity, of: queue, queue.integrity, confirmed: received,
@@ -126,7 +127,7 @@ extension Ledger {
     let letters =
       totals.lettersOut + totals.undrainedLetters + totals.undrainedConfirmed
     return finding(
-      .deadLetters, of: queue, sum(sum(queue.lost, queue.lostLetters), queue.handedOver),
+      .deadLetters, of: queue, sum(sum(queue.undelivered, queue.lostLetters), queue.handedOver),
       confirmed: queue.totals.confirmed + queue.totals.lettersIn,
       untested: letters > 0 ? nil : "no message of the queue expired or was discarded",
       doubt: undrainedDoubt(of: queue), exercises: [Exercise(.deadLetters, letters)])

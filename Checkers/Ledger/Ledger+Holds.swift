@@ -28,7 +28,10 @@ extension Ledger {
   ) {
     queues[Int(held.queue)].totals.settled += 1
     sessions[session].sending.free(at: at.nanoseconds)
-    if !kind.isFinal { queues[Int(held.queue)].exercise.returns += 1 }
+    if !kind.isFinal {
+      queues[Int(held.queue)].exercise.returns += 1
+      overtakings?.noteReturn(of: held.slot, at: at)
+    }
     guard held.slot != .none else { return }
     if messages[held.slot].holds < .max { messages[held.slot].holds -= 1 }
     if kind.isFinal { finish(held, kind, session: session, at: at) }

@@ -73,8 +73,10 @@ package struct Ledger: AccountingChecker {
   var discards: [MessageSlot: Int64] = [:]
   /// Nil unless publishers resend.
   private(set) var resends: Resends?
-  /// Nil unless the plan has faults.
+  /// Nil unless the plan has faults and the rules are older than 5.
   private(set) var lossDates: LossDates?
+  /// Nil unless the plan has faults and the rules are 5 or later.
+  var overtakings: Overtakings?
   /// Nil unless consumers stay connected after a consumer timeout.
   private(set) var timeouts: ConsumerTimeouts?
   /// Nil unless a queue has a dead-letter queue.
@@ -99,7 +101,7 @@ package struct Ledger: AccountingChecker {
     routes = DeadLetterRoutes(index)
     self.criteria = criteria
     disturbance = BrokerDisturbance(rules: criteria.rules)
-    faults = FaultEffectTracker(header: header, plan: criteria.liveness)
+    faults = FaultEffectTracker(header: header, plan: criteria.liveness, followsMirrors: true)
     vacuity = VacuityGuard(criteria: criteria)
     queues = header.queues.map { QueueLedger(queue: $0, witnessLimit: criteria.witnessLimit) }
     messages = MessageStore(clientBound: index.clientBound, hops: routes.hops)
@@ -109,7 +111,9 @@ package struct Ledger: AccountingChecker {
     if criteria.allowances.contains(where: \.resendsUnconfirmed) { resends = Resends() }
     timeouts = ConsumerTimeouts(criteria.consumerTimeouts)
     letterOrder = DeadLetterOrder(header: header, criteria: criteria)
-    if criteria.datesLosses {
+    if criteria.datesLosses, criteria.rules >= .causes {
+      overtakings = Overtakings()
+    } else if criteria.datesLosses {
       lossDates = LossDates(queues: header.queues.count, rules: criteria.rules)
     }
   }
@@ -183,6 +187,7 @@ package struct Ledger: AccountingChecker {
     try drops?.observe(event, quietFrom: quietFrom)
     resends?.observe(event.event)
     lossDates?.observe(event, quietFrom: quietFrom)
+    overtakings?.observe(event)
     timeouts?.observe(event)
     letterOrder?.observe(event)
     switch event.event {
@@ -245,6 +250,7 @@ package struct Ledger: AccountingChecker {
     wasSessionLost = true
     while let held = sessions[place].held.takeFirst(through: .max) {
       queues[Int(held.queue)].totals.abandoned += 1
+      overtakings?.noteReturn(of: held.slot, at: at)
       queues[Int(held.queue)].exercise.returns += 1
       if held.slot != .none, messages[held.slot].holds < .max { messages[held.slot].holds -= 1 }
     }

@@ -2,7 +2,7 @@ import Environment
 import Harness
 import Operations
 
-/// Dates the loss of undelivered messages, so that a later fault cannot excuse it.
+/// Dates the loss of undelivered messages under rules 2 to 4; later rules use `Overtakings`.
 ///
 /// A message was lost once one that was published after its confirm has passed through the queue
 /// while nothing failed: it was then neither waiting, nor in flight to a consumer.

@@ -37,7 +37,9 @@ struct QueueLedger: Sendable {
   var exercise = LedgerExercise()
 
   var lost: ViolationLog
-  var dropped: ViolationLog
+  /// Those of `lost` that were never delivered.
+  var undelivered: ViolationLog
+  var undocumentedLosses = 0
   var integrity: ViolationLog
   var unflagged: ViolationLog
   /// First deliveries that say that they are none, of messages that were published to the queue.
@@ -68,7 +70,7 @@ struct QueueLedger: Sendable {
     description = queue
     totals = LedgerTotals(queue: queue.id)
     let log = ViolationLog(limit: witnessLimit)
-    (lost, dropped, integrity, unflagged) = (log, log, log, log)
+    (lost, undelivered, integrity, unflagged) = (log, log, log, log)
     (resurrected, deliveredAfterAck, overlaps, outOfOrder) = (log, log, log, log)
     (lostLetters, repeatedLetters, letterOverlaps, flaggedFirst) = (log, log, log, log)
     handedOver = log

@@ -29,6 +29,7 @@ package struct ClusterRun: Sendable {
 
   /// Nil if the cluster boots without waiting for others.
   var bootGate: BootGate?
+  var monitor = HostMonitor([])
   /// The time in the last run ID of this process.
   private static let lastTokenTime = Lock<Int64>(0)
 
@@ -57,14 +58,15 @@ package struct ClusterRun: Sendable {
       try await start(system)
       finished = try await run(stages, on: system, tell: tell)
     } catch {
+      let cause = await monitor.cause(of: error)
       tell(.teardown)
-      let left = await system.stop()
-      throw ClusterRunFailure(cause: error, directory: directory.path, left: left)
+      let left = await stop(system)
+      throw ClusterRunFailure(cause: cause, directory: directory.path, left: left)
     }
     var recording = RecordedRun(stages: finished, reproduce: reproduce)
     await recording.checkBeforeTeardown(of: system)
     tell(.teardown)
-    recording.leftovers = await system.stop().map { RunWarning(.leftovers, $0) }
+    recording.leftovers = await stop(system).map { RunWarning(.leftovers, $0) }
     recording.duration = clock.now() - .zero
     return recording
   }
@@ -123,7 +125,15 @@ package struct ClusterRun: Sendable {
   private func start(_ system: any SystemControl.System) async throws {
     try await bootGate?.enter()
     defer { bootGate?.leave() }
-    try await system.start()
+    monitor.attach(system)
+    try await monitor.guarding { try await system.start() }
+  }
+
+  /// Returns what is left. A failed host is the one cause of all that.
+  private func stop(_ system: any SystemControl.System) async -> [String] {
+    let left = await system.stop()
+    guard !left.isEmpty, monitor.failure != nil else { return left }
+    return ["the next run or stoat heal --hosts removes what is left: " + left[0]]
   }
 
   /// A run ID. Concurrent runs of one seed must not get the same, however coarse the clock is.
@@ -158,7 +168,7 @@ package struct ClusterRun: Sendable {
       try directory.write(Array(plan.canonicalText.utf8), to: directory.plan)
       return RunStage(
         plan: plan, directory: directory, machine: machine, client: spec.system.client,
-        surroundings: surroundings)
+        surroundings: surroundings, monitor: monitor)
     }
     return (directory, stages)
   }
@@ -174,7 +184,8 @@ package struct ClusterRun: Sendable {
     do {
       return try await makeSystem(request)
     } catch {
-      throw ClusterRunFailure(cause: error, directory: request.directory, left: [])
+      throw ClusterRunFailure(
+        cause: await monitor.cause(of: error), directory: request.directory, left: [])
     }
   }
 
@@ -187,8 +198,11 @@ package struct ClusterRun: Sendable {
     do {
       for stage in stages {
         tell(.run(stage.plan))
-        finished.append(
-          try await stage.execute(on: system, loop: group.next(), watch: { tell(.signal($0)) }))
+        let recorded = try await stage.execute(on: system, loop: group.next()) { signal in
+          monitor.observe(signal)
+          tell(.signal(signal))
+        }
+        finished.append(recorded)
       }
     } catch {
       try? await group.shutdownGracefully()
@@ -258,6 +272,7 @@ package struct ClusterRunFailure: ExitStatusError, CustomStringConvertible {
   /// For people.
   package var description: String {
     let rest = left.isEmpty ? "" : "; not cleaned up: \(left.joined(separator: ", "))"
-    return "\(cause) (the run's files are in \(directory)\(rest))"
+    let prefix = cause is HostFailure ? "the test could not run: " : ""
+    return "\(prefix)\(cause) (the run's files are in \(directory)\(rest))"
   }
 }

@@ -22,6 +22,7 @@ struct RunStage: Sendable {
   var machine: LocalHost
   var client = ClientKind.stoat
   var surroundings: Surroundings
+  var monitor = HostMonitor([])
   /// What is to be said of the system besides what it says itself.
   var settings: [Setting] = []
 
@@ -47,7 +48,11 @@ struct RunStage: Sendable {
       if let refusal = known.refusals(ofSettingsIn: plan).first { throw CommandFailure(refusal) }
     }
     let sampler = MachineSampler(of: machine)
-    let load: RunExecutor.MachineWatch = { sampler.sample() }
+    let load: RunExecutor.MachineWatch = {
+      var sample = sampler.sample()
+      sample.hostOutages = monitor.outages(by: clock)
+      return sample
+    }
     let tracing = (system as? any ReplicaTracing).flatMap { $0.tracesReplicas ? $0 : nil }
     try await tracing?.restartTraces()
     var stage = self
@@ -59,14 +64,14 @@ struct RunStage: Sendable {
       let header = HistoryHeader(
         name: plan.name, seed: plan.seed, system: "\(description.name) \(description.version)",
         originUnixNanoseconds: origin, nodes: plan.nodes, queues: [], clients: [])
-      (stage.plan, outcome, ending) = try await ApplicationRun(
-        plan: plan.asRequested, directory: directory, header: header
-      )
-      .execute(on: system, loop: loop, clock: clock, machine: load, watch: watch)
+      (stage.plan, outcome, ending) = try await monitor.guarding {
+        try await ApplicationRun(plan: plan.asRequested, directory: directory, header: header)
+          .execute(on: system, loop: loop, clock: clock, machine: load, watch: watch)
+      }
     }
     description.settings += outcome.effectiveSettings
     description.changes += outcome.changes
-    let watch = await sampler.conclude(loopLag: outcome.largestLag, system: system)
+    let selfWatch = await sampler.conclude(loopLag: outcome.largestLag, system: system)
     var warnings = outcome.warnings.map { RunWarning(.other, $0) }
     if description.isAttached, description.name != "rabbitmq" {
       let text =
@@ -78,12 +83,13 @@ struct RunStage: Sendable {
     if let tracing { warnings += await storeTraces(of: tracing) }
     do throws(StoreError) {
       let records = RunRecords(directory: directory)
-      try records.write(description, surroundings, watch: watch)
+      try records.write(description, surroundings, watch: selfWatch)
       try records.write(ending.faults)
     } catch {
       warnings.append(RunWarning(.historyWrite, error.description))
     }
-    return RecordedStage(stage: stage, description: description, watch: watch, warnings: warnings)
+    return RecordedStage(
+      stage: stage, description: description, watch: selfWatch, warnings: warnings)
   }
 
   /// A trace that is missing makes its guarantee unknown.
@@ -134,12 +140,20 @@ struct RunStage: Sendable {
     let header = executor.header(
       origin: origin, clients: clients, system: "\(description.name) \(description.version)")
     let recorder = RunRecorder(try HistorySink(path: directory.history, header: header))
-    let outcome: RunOutcome
+    var outcome = RunOutcome.aborted
     do {
-      outcome = try await executor.run(clients: clients, recorder: recorder)
+      outcome = try await monitor.guarding { [executor, clients] in
+        try await executor.run(clients: clients, recorder: recorder)
+      }
+    } catch is HostFailure {
+      // The history so far is checked, and names the host.
     } catch {
       _ = await close(recorder)
       throw error
+    }
+    if monitor.failure != nil {
+      let last = await machine()
+      recorder.record(TimedEvent(at: clock.now(), .watched(last)))
     }
     return (outcome, await close(recorder))
   }

@@ -6,11 +6,11 @@ import Store
 
 /// A run or shared cluster whose controller has ended.
 package enum AbandonedRun {
-  /// Reverts what the undo journal in this absolute directory records, also on the hosts that its
-  /// spec names. Returns what could not be undone.
-  package static func heal(_ path: String) async -> [String] {
+  /// Reverts what the undo journal in this absolute directory records. `onHosts`, it also cleans up
+  /// the hosts that its spec names. Returns what could not be undone.
+  package static func heal(_ path: String, onHosts: Bool = true) async -> [String] {
     let directory = RunDirectory(existing: path)
-    var hosts: [any Host] = [HostsAtHand.controller]
+    let hosts: [any Host] = [HostsAtHand.controller]
     var problems: [String] = []
     var lines: [String] = []
     do {
@@ -20,13 +20,11 @@ package enum AbandonedRun {
     } catch {
       problems.append("\(error)")
     }
-    var reached: ReachedHosts?
     do {
-      reached = try await RunSpec(in: directory)?.system.hosts?.reach()
+      if onHosts { problems += try await RunSpec(in: directory)?.system.hosts?.cleanUp() ?? [] }
     } catch {
       problems.append(CommandFailure(error).message)
     }
-    for other in reached?.hosts ?? [] { hosts.append(other.host) }
     let journal = Healer(lines: lines, path: directory.undo, hosts: hosts)
     problems += journal.problems
     problems += await journal.heal().left
@@ -34,7 +32,6 @@ package enum AbandonedRun {
       let search = await Healer(without: directory.undo, directory: path, on: hosts)
       problems += await search.heal().left
     }
-    await reached?.close()
     return problems
   }
 }

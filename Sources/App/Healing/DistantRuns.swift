@@ -1,4 +1,4 @@
-import Environment
+package import Environment
 package import Hosts
 import Systems
 
@@ -10,19 +10,28 @@ package struct DistantRuns: Sendable {
   /// What the names of their directories begin with.
   private static let mark = "stoat-"
 
+  /// The name of the entry by which a run's directory may be removed unasked. Directories without
+  /// it were kept on request, or may have been by an earlier release.
+  private static let disposable = "disposable"
+
   /// The runs under a directory of a host.
   package init(on host: any Host, under directory: String) {
     self.host = host
     self.directory = directory
   }
 
+  /// Creates a run's directory as one that the next run may remove.
+  package func createDisposable(_ token: String) async throws(SystemFailure) {
+    try await host.makeDirectory("\(directory)/\(token)/\(Self.disposable)", mode: 0o700)
+  }
+
   /// Restores links, ends processes and relays, and removes the files of each run.
-  package func heal() async -> Healer.Outcome {
+  package func heal(sparingKept: Bool = false) async -> Healer.Outcome {
     var outcome = Healer.Outcome()
     do throws(SystemFailure) {
       let names = try await host.files(at: [directory]).first.flatMap { $0?.names } ?? []
       for name in names where name.hasPrefix(Self.mark) {
-        try await heal("\(directory)/\(name)", &outcome)
+        try await heal("\(directory)/\(name)", sparingKept: sparingKept, &outcome)
       }
     } catch {
       outcome.left.append("cannot list the runs on \(host.name): \(error)")
@@ -57,12 +66,13 @@ package struct DistantRuns: Sendable {
   }
 
   private func heal(
-    _ run: String, _ outcome: inout Healer.Outcome
+    _ run: String, sparingKept: Bool, _ outcome: inout Healer.Outcome
   ) async throws(SystemFailure) {
     let healed = await Healer(try await undos(of: run), on: [host]).heal()
     outcome.done += healed.done
     outcome.left += healed.left
     guard healed.left.isEmpty else { return }
+    if sparingKept, try await host.files(at: ["\(run)/\(Self.disposable)"]) == [nil] { return }
     try await host.remove(run)
     if try await host.files(at: [run]) == [nil] {
       outcome.done.append("removed \(run) on \(host.name)")

@@ -10,7 +10,7 @@ import Systems
 /// processes that the run started, then ends its relays. It touches nothing else, and may be run
 /// any number of times.
 ///
-/// What is on a host that is not at hand is left alone, and said so.
+/// What is on a host that is not at hand is left alone.
 package struct Healer: Sendable {
   private var undos: [Undo] = []
   private let hosts: [any Host]
@@ -94,6 +94,8 @@ package struct Healer: Sendable {
     package var done: [String] = []
     /// One sentence a thing that is still there; empty when all is well.
     package var left: [String] = []
+    /// The hosts that the journal names and that were not at hand.
+    package var skippedHosts: [String] = []
   }
 
   /// Takes everything back, host by host, on each in the order links, processes, relays, mounts.
@@ -108,16 +110,14 @@ package struct Healer: Sendable {
       if own.isEmpty { continue }
       await HostHealer(host: host, undos: own).heal(&outcome)
     }
-    for undo in undos where !hosts.contains(where: { $0.name == undo.host }) {
-      outcome.left.append(
-        "\(undo.what) was skipped: it is on the host \(undo.host); add --hosts or --host")
+    outcome.skippedHosts = undos.map(\.host).uniqued().filter { name in
+      !hosts.contains { $0.name == name }
     }
-
     guard let first = changes.outstanding.first else { return outcome }
     guard let attached else {
       outcome.left.append(
-        "\(Undo.cluster(first).what) is not restored: run stoat heal with the --attach-file and "
-          + "--faults of the run"
+        "the attached cluster \(first.cluster) is not restored: run stoat heal with the "
+          + "--attach-file and --faults of the run"
       )
       return outcome
     }
@@ -131,22 +131,5 @@ package struct Healer: Sendable {
       outcome.left.append("\(error)")
     }
     return outcome
-  }
-}
-
-extension Undo {
-  /// What the undo is about, for people.
-  fileprivate var what: String {
-    switch self {
-    case .endMarked(let token, _): "any process with the run ID \(token)"
-    case .continueProcess(let process, let what): "\(what) (process \(process.pid), paused)"
-    case .endProcess(let process, let what): "\(what) (process \(process.pid))"
-    case .healRelay(let socket, _): "the partition in the TCP proxy at \(socket)"
-    case .endRelay(let socket, _): "the TCP proxy at \(socket)"
-    case .removeFilter(let table, _): "the nftables table inet \(table)"
-    case .removeDisorder: "the netem packet fault"
-    case .unmount(let path, _): "the mount at \(path)"
-    case .cluster(let undo): "the attached cluster \(undo.cluster)"
-    }
   }
 }

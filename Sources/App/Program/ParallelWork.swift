@@ -1,3 +1,4 @@
+import Hosts
 import Glibc
 
 /// Things that are worked on at the same time, and answered in their order.
@@ -8,7 +9,7 @@ package struct ParallelWork<Item: Sendable> {
   /// `jobs` of them are worked on at a time; one a core if that is nil.
   package init(_ items: [Item], jobs: Int?) {
     self.items = items
-    self.jobs = jobs ?? max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))
+    self.jobs = jobs ?? LocalHost.processors
   }
 
   /// How many are worked on at the same time.

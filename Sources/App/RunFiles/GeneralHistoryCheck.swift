@@ -1,3 +1,4 @@
+import Hosts
 import Program
 import Dispatch
 import Glibc
@@ -38,7 +39,7 @@ package struct GeneralHistoryCheck: Sendable {
   }
 
   /// The number of cores that are online.
-  package static var cores: Int { max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))) }
+  package static var cores: Int { LocalHost.processors }
 
   /// The state that `--initial` names. Throws a usage error if the model has no such state.
   package static func initialState(_ text: String?, of model: ModelName) throws -> InitialState {

@@ -13,7 +13,7 @@ package import Store
 /// judging the history again, or by a signature of the manifest.
 package struct RunManifest: Hashable, Sendable {
   /// What a manifest covers. A signed manifest of one format cannot stand in for the other.
-  package enum Format: String, Sendable {
+  package enum Format: String, Sendable, CaseIterable {
     case run = "stoat-manifest"
     case night = "stoat-night-manifest"
     case assessment = "stoat-assessment-manifest"

@@ -33,6 +33,21 @@ struct Doctor: AsyncParsableCommand {
     completion: .directory)
   var rabbitmqHome: String?
 
+  @Option(help: "With hosts: the system that will run, rabbitmq or embedded.")
+  var system = "rabbitmq"
+
+  @Option(help: "With hosts: the RabbitMQ version that will run. (default: their package)")
+  var rabbitmq: String?
+
+  @Option(help: "With hosts: the RabbitMQ that the upgrade fault switches to. (default: none)")
+  var upgradeTo: String?
+
+  @Option(help: "With hosts: the octet that selects the run's ports. (default: any)")
+  var netOctet: Int?
+
+  @Option(help: "With hosts: how runs create network partitions, relay or nft.")
+  var cuts = "relay"
+
   @OptionGroup(title: "Hosts") var hosts: HostArguments
 
   @Flag(help: "Print a template for the --hosts file.")
@@ -56,11 +71,18 @@ struct Doctor: AsyncParsableCommand {
     }
     if hostsSchema { return Terminal.say(String(InventorySchema.text.dropLast())) }
     if initHosts { return Terminal.say(HostInventory.example) }
-    if let spec = try hosts.input.spec() {
-      let missing = try await HostsReview(spec: spec).run()
+    if hosts.hosts ?? hosts.host != nil {
+      let spec = try await input.spec(notices: Terminal.notices)
+      let missing = try await HostsReview(system: spec).run()
       for text in missing { Terminal.say("missing  \(Terminal.printable(text))") }
       if !missing.isEmpty { throw ExitCode(ExitStatus.unavailable) }
       return
+    }
+    guard try hosts.input.spec() == nil, system == "rabbitmq", rabbitmq ?? upgradeTo == nil,
+      netOctet == nil, cuts == "relay"
+    else {
+      throw CommandFailure.usage(
+        "the options of a run need --hosts; on this machine, use stoat compare --dry-run")
     }
     var findings = await [attempt(machine), attempt { try await rabbitMQ(home: rabbitmqHome) }]
     for version in UnpackedRabbitMQ.versions {
@@ -81,6 +103,14 @@ struct Doctor: AsyncParsableCommand {
       Terminal.say("warning  \(error)")
     }
     if !findings.allSatisfy(\.isGood) { throw ExitCode(ExitStatus.unavailable) }
+  }
+
+  private var input: SystemInput {
+    var input = SystemInput()
+    (input.system, input.rabbitmq, input.rabbitmqHome) = (system, rabbitmq, rabbitmqHome)
+    (input.upgradeTo, input.netOctet, input.cuts) = (upgradeTo, netOctet, cuts)
+    input.hosts = hosts.input
+    return input
   }
 
   private struct Finding {

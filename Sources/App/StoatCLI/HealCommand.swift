@@ -1,3 +1,4 @@
+import RunFiles
 import ArgumentParser
 import CanonicalJSON
 import Glibc
@@ -25,7 +26,7 @@ struct Heal: AsyncParsableCommand {
 
       To clean up remote hosts, name them as you did for the run. If no run directory is given, \
       the hosts' own run directories are cleaned up too, so this works from any machine. Hosts \
-      that an active run uses are rejected.
+      that are down or in use are skipped.
 
       With --attach-file and --faults, it restores an attached cluster: it ends partitions, \
       resumes and starts nodes, restarts the smaller side of a split brain, and deletes the run's \
@@ -63,9 +64,12 @@ struct Heal: AsyncParsableCommand {
     let cluster = try await attached.input.access(
       to: attached.faults == nil ? [] : attached.input.addresses(notices: Terminal.notices),
       login: hosts.input)
-    let reached = try await hosts.input.spec(hasFaultsFile: cluster != nil)?.reach(isAlone: !force)
+    let spec = try hosts.input.spec(hasFaultsFile: cluster != nil)
+    let found = try await spec?.reachAvailable(isAlone: !force)
+    let reached = found?.reached
     do {
-      try await heal(reached?.hosts ?? [], cluster)
+      if reached?.hosts.isEmpty == true { try found?.missing.check() }
+      try await heal(reached?.hosts ?? [], cluster, named: spec?.inventory.hosts.map(\.name) ?? [])
       if purge {
         for host in reached?.hosts ?? [] { try await host.leaveNothing() }
       }
@@ -74,13 +78,17 @@ struct Heal: AsyncParsableCommand {
       throw error
     }
     await reached?.close()
+    try found?.missing.check()
   }
 
-  private func heal(_ others: [ReachedHost], _ cluster: ClusterAccess?) async throws {
+  private func heal(_ others: [ReachedHost], _ cluster: ClusterAccess?, named: [String])
+    async throws
+  {
     let names = directories.isEmpty ? try runs() : LatestLink.distinct(directories)
     let hosts = [HostsAtHand.controller] + others.map { $0.host as any Host }
     var left: [String] = []
     var unreadable: [String] = []
+    var skipped: Set<String> = []
     var healed = 0
     // One that is no run keeps nobody from healing the others.
     let strangers = names.compactMap(Self.refusal(of:))
@@ -97,6 +105,9 @@ struct Heal: AsyncParsableCommand {
         healed += outcome.done.count
         left += outcome.left.map { "\(name): \($0)" }
         unreadable += healer.problems
+        if !outcome.skippedHosts.isEmpty, !Self.hasEndedCleanly(name) {
+          skipped.formUnion(outcome.skippedHosts)
+        }
       }
     }
     if directories.isEmpty {
@@ -106,6 +117,10 @@ struct Heal: AsyncParsableCommand {
         healed += outcome.done.count
         left += outcome.left
       }
+    }
+    skipped.subtract(named)
+    if !skipped.isEmpty {
+      left.append("what runs left on \(Readable.list(skipped.sorted())); add --hosts or --host")
     }
     let rest = left.isEmpty ? [] : ["not cleaned up: " + left.joined(separator: "; ")]
     if !unreadable.isEmpty {
@@ -125,6 +140,11 @@ struct Heal: AsyncParsableCommand {
       let count = Readable.counted(names.count, "run directory", "run directories")
       Terminal.say("nothing to undo in \(count)")
     }
+  }
+
+  private static func hasEndedCleanly(_ name: String) -> Bool {
+    let result = try? StoredResults.read(named: name)
+    return result?.run.warnings.contains { $0.kind == .leftovers } == false
   }
 
   /// The run directories under the directory for them; says so if there is none.

@@ -1,3 +1,6 @@
+import Capabilities
+import Execution
+import Locks
 import Planning
 import Program
 import Environment
@@ -10,102 +13,104 @@ import Systems
 
 /// `stoat doctor --hosts`: what other hosts have and lack for a run.
 struct HostsReview {
-  /// The host, and what came of reaching it.
-  private typealias Visit = (entry: HostEntry, result: Result<ReachedHost, SystemFailure>)
-  /// What is known of a host.
-  private struct Column {
-    var name: String
-    var cells: [String]
-    /// What it lacks for any run.
-    var missing: [String]
-  }
-
   private static let labels = [
     "address", "directory", "machine", "processors", "memory", "free disk", "clock ahead by",
     "RabbitMQ", "Erlang", "root", "nft partitions", "packet faults", "disk faults",
   ]
 
-  let spec: HostsSpec
+  let system: SystemSpec
 
   /// Visits all hosts at the same time, prints a table, and returns what is missing.
   func run() async throws -> [String] {
-    let program = try NodeProgramFile(path: Paths.staticNodeExecutable())
-    let results = try await ReachedHosts.tried(
-      spec.inventory, options: spec.options, program: program)
-    let visits: [Visit] = Array(zip(spec.inventory.hosts, results))
-    let columns = try await atOnce(visits) { await column($0) }.map { try $0.get() }
-    let reached = columns.filter { !$0.cells.isEmpty }
-    if !reached.isEmpty {
-      let rows = Self.labels.indices.map { row in [Self.labels[row]] + reached.map { $0.cells[row] }
-      }
-      let table = DataTable("", [""] + reached.map { .figure($0.name) }, texts: rows)
-      Terminal.say(table.lines(Terminal.style).joined(separator: "\n"))
+    if let refusal = try await system.resolved().capabilities.optionRefusals.first {
+      throw CommandFailure.usage(refusal.message)
     }
-    var missing = columns.flatMap(\.missing)
-    let hosts = ReachedHosts(results.compactMap { try? $0.get() })
-    missing += await together(hosts)
+    guard let (hosts, unreached) = try await system.hosts?.reachAvailable(isAlone: false) else {
+      return []
+    }
+    if hosts.hosts.isEmpty { return unreached.lines }
+    var missing = unreached.lines + (await showTable(of: hosts))
+    let checks: [() async throws -> Void] = [
+      { try await hosts.checkDisks() }, { _ = try await system.resolved(on: hosts).factory() },
+      { try await checkPorts(of: hosts) },
+    ]
+    for check in checks {
+      do {
+        try await check()
+      } catch {
+        missing += CommandFailure(error).message.textLines
+      }
+    }
     await hosts.close()
     return missing
   }
 
-  /// What hosts lack for one another.
-  private func together(_ hosts: ReachedHosts) async -> [String] {
-    if let twin = hosts.twin { return ["\(twin)"] }
-    do throws(SystemFailure) {
-      return try await hosts.closedWays().map { way in
-        "cannot connect from \(way): open ports 12000 to 28319 between these hosts, or set another "
-          + "address"
-      }
-    } catch {
-      return ["cannot test connectivity between the hosts: \(error)"]
+  /// Tries both ends of the range from which a run takes its ports.
+  private func checkPorts(of hosts: ReachedHosts) async throws {
+    let layouts = [NodeLayout.octets.lowerBound, NodeLayout.octets.upperBound].map {
+      NodeLayout(octet: system.netOctet ?? $0, nodeCount: 1, directory: "")
+    }
+    let (first, last) = (layouts[0].portRange.lowerBound, layouts[1].portRange.upperBound)
+    for port in [layouts[0].probePort, last] {
+      let closed = try await hosts.closedPaths(port: port)
+      if closed.isEmpty { continue }
+      throw CommandFailure(
+        ExitStatus.unavailable,
+        "cannot connect on port \(port) from \(closed.joined(separator: ", ")): open ports "
+          + "\(first) to \(last) between these hosts, or set another address")
     }
   }
 
-  private func column(_ visit: Visit) async -> Column {
-    var column = Column(name: visit.entry.name, cells: [], missing: [])
-    do throws(SystemFailure) {
-      let host = try visit.result.get()
+  /// Returns what it finds missing.
+  private func showTable(of hosts: ReachedHosts) async -> [String] {
+    let columns = Lock<[String: [String]]>([:])
+    let warnings = Lock(HostProblems())
+    let problems = await hosts.problems { (host) async throws(SystemFailure) in
       let review = try await HostReview(of: host)
-      column.cells = cells(host, review)
-      do throws(SystemFailure) {
-        let found = try await RabbitMQInstallation.find(
-          home: visit.entry.rabbitmqHome, on: host.host)
-        column.cells += [found.version, found.erlangVersion]
-        switch found.erlangCompatibility {
-        case .supported: break
-        case .unsupported(let reason): Terminal.say("warning  host \(visit.entry.name): \(reason)")
-        case .tooOld(let reason):
-          column.missing.append("host \(visit.entry.name): \(reason), not \(found.erlangVersion)")
-        }
-      } catch {
-        column.cells += ["none", "none"]
-        column.missing.append("host \(visit.entry.name): \(error)")
+      let cells = await column(of: host, review) { doubt in
+        warnings.withLock { $0.add(doubt, of: host.host.name) }
       }
-      column.cells += [
-        review.isRootAllowed ? "yes" : "no",
-        review.isRootAllowed && review.hasFilter ? "yes" : "no",
-        review.canShapePackets
-          ? "yes" : review.isRootAllowed && review.hasFilter ? "only loss" : "no netem",
-      ]
-      let hasFUSE = await checkFUSE(on: host)
-      column.cells.append(hasFUSE ? "yes" : "no FUSE")
-    } catch {
-      column.cells = []
-      column.missing.append("\(error)")
+      columns.withLock { $0[host.host.name] = cells }
+      if system.cuts == .nft, !review.isRootAllowed || !review.hasFilter {
+        throw SystemFailure(.unavailable, "--cuts nft needs nft, and root or passwordless sudo")
+      }
     }
-    return column
+    let cells = columns.withLock { $0 }
+    let names = hosts.hosts.map(\.host.name).filter { cells[$0] != nil }
+    let rows = Self.labels.indices.map { row in
+      [Self.labels[row]] + names.compactMap { cells[$0]?[row] }
+    }
+    let table = DataTable("", [""] + names.map { .figure($0) }, texts: rows)
+    Terminal.say(table.lines(Terminal.style).joined(separator: "\n"))
+    for line in warnings.withLock({ $0.lines }) {
+      Terminal.say("warning  \(Terminal.printable(line))")
+    }
+    return problems.lines
   }
 
-  /// Only disk faults need FUSE, so its absence is a warning.
-  private func checkFUSE(on host: ReachedHost) async -> Bool {
+  private func column(of host: ReachedHost, _ review: HostReview, warn: (SystemFailure) -> Void)
+    async -> [String]
+  {
+    let found = try? await system.resolved(on: ReachedHosts([host])).installation
+    if case .unsupported(let reason)? = found?.erlangCompatibility {
+      warn(SystemFailure(.unavailable, reason))
+    }
+    var diskFaults = "yes"
     do throws(SystemFailure) {
       try await DiskMounts.checkUsable(
         on: host.host, program: host.nodeExecutable, directory: host.directory)
-      return true
     } catch {
-      Terminal.say("warning  \(Terminal.printable(error.description))")
-      return false
+      // Only disk faults need it.
+      warn(error)
+      diskFaults = "no FUSE"
     }
+    let absent = system.traits.isRabbitMQ ? "none" : "not needed"
+    let mayFilter = review.isRootAllowed && review.hasFilter
+    return cells(host, review) + [
+      found?.version ?? absent, found?.erlangVersion ?? absent, review.isRootAllowed ? "yes" : "no",
+      mayFilter ? "yes" : "no",
+      review.canShapePackets ? "yes" : mayFilter ? "only loss" : "no netem", diskFaults,
+    ]
   }
 
   private func cells(_ host: ReachedHost, _ review: HostReview) -> [String] {

@@ -59,7 +59,15 @@ struct ReportAgain: ParsableCommand {
 
   func run() throws {
     let expectation = try Expectation.ofOption(expect)
-    let selection = try RunSelection(paths)
+    let sources = try paths.map { try RunSource($0, acceptsCollection: true) }
+    if sources.count == 1, expectation == nil,
+      let text = try sources[0].namingErrors({
+        try CollectionReport.text(of: sources[0], as: format)
+      })
+    {
+      return Terminal.say(text)
+    }
+    let selection = try RunSelection(sources)
     let unfinished = selection.unfinished
     var runs = selection.runs
     if runs.isEmpty {

@@ -28,8 +28,10 @@ struct RunSelection {
   private var interrupted: [UnfinishedRun] = []
   private var seriesFiles: Set<String> = []
 
-  init(_ paths: [String]) throws {
-    for path in paths { try add(path, Self.depth) }
+  init(_ sources: [RunSource]) throws {
+    for source in sources {
+      try source.isBundle ? add(bundle: source) : add(source.name, Self.depth)
+    }
     let distinct = Set(LatestLink.distinct(runs.map(\.source.name)))
     runs.removeAll { !distinct.contains($0.source.name) }
     for bundle in foundBundles {
@@ -99,8 +101,6 @@ struct RunSelection {
       ofSeries += try SeriesRecord.unfinishedRuns(inFile: path)
     } else if !BundleAccess.isBundle(path) {
       if isNamed { skipped.append("\(path) is not a directory or a bundle") }
-    } else if isNamed {
-      runs.append(try Self.run(at: path))
     } else {
       do {
         foundBundles.append(try Self.run(at: path))
@@ -111,9 +111,17 @@ struct RunSelection {
     }
   }
 
-  private static func run(at path: String) throws -> Run {
-    let source = try RunSource(path)
-    return Run(source: source, result: try source.results().discountingForeignFindings())
+  private mutating func add(bundle: RunSource) throws {
+    guard let inner = try StoredRuns.paths(inBundle: bundle.directory) else {
+      return runs.append(try Self.run(from: bundle))
+    }
+    runs += try inner.map { try Self.run(from: RunSource($0, in: bundle)) }
+  }
+
+  private static func run(at path: String) throws -> Run { try run(from: RunSource(path)) }
+
+  private static func run(from source: RunSource) throws -> Run {
+    Run(source: source, result: try source.results().discountingForeignFindings())
   }
 }
 

@@ -20,9 +20,12 @@ package struct SystemFailure: Error, Hashable, Sendable, CustomStringConvertible
   package var kind: Kind
   /// For people.
   package var description: String
+  /// Whether an `unavailable` host may come back without the user's help.
+  package var isTemporary: Bool
 
   /// A failure.
-  package init(_ kind: Kind, _ description: String) {
+  package init(_ kind: Kind, _ description: String, isTemporary: Bool = false) {
+    self.isTemporary = isTemporary
     self.kind = kind
     self.description = description
   }

@@ -52,7 +52,8 @@ extension LocalHost {
     _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)
     var one: Int32 = 1
     setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &one, socklen_t(MemoryLayout<Int32>.size))
-    let isTaken = address.with { bind(descriptor, $0, $1) } != 0 || listen(descriptor, 1) != 0
+    let isTaken =
+      address.with { bind(descriptor, $0, $1) } != 0 || listen(descriptor, SOMAXCONN) != 0
     guard !isTaken else {
       let code = errno
       close(descriptor)

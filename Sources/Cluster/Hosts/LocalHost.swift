@@ -1,3 +1,4 @@
+import CLinux
 package import Environment
 import Glibc
 
@@ -29,7 +30,7 @@ package struct LocalHost: Host {
     let words = [text(of: names.sysname), text(of: names.release), text(of: names.machine)]
     var facts = HostFacts(
       kernel: words.joined(separator: " "),
-      processors: max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))), bootID: bootID,
+      processors: Self.processors, bootID: bootID,
       searchPath: searchPath)
     facts.release = MachineText.release(readText("/etc/os-release") ?? "")
     facts.processorModel = MachineText.processorModel(readText("/proc/cpuinfo") ?? "")
@@ -42,5 +43,13 @@ package struct LocalHost: Host {
     withUnsafeBytes(of: characters) { bytes in
       String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
     }
+  }
+}
+
+extension LocalHost {
+  /// The processors that this process may use, which Slurm or taskset can restrict.
+  package static var processors: Int {
+    let allowed = Int(stoat_allowed_processors())
+    return allowed > 0 ? allowed : max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))
   }
 }

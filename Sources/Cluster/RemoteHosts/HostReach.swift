@@ -63,7 +63,7 @@ package final class HostReach: Sendable {
     do throws(SystemFailure) {
       return try await logIn().survey
     } catch {
-      throw SystemFailure(.unavailable, error.description)
+      throw SystemFailure(.unavailable, error.description, isTemporary: error.mayEndByItself)
     }
   }
 
@@ -144,7 +144,8 @@ package final class HostReach: Sendable {
       throw failure(
         .unavailable,
         "the host cannot be used: \(result.words). Set another directory in the hosts file, or "
-          + "make this one writable for the SSH user")
+          + "make this one writable for the SSH user",
+        isTemporary: result.words.contains("No space left"))
     }
     guard survey.machine == HostSurvey.own else {
       throw failure(
@@ -179,7 +180,7 @@ package final class HostReach: Sendable {
       throw failure(
         .unavailable,
         "could not write stoat-node to \(survey.directory): \(result.words). It needs "
-          + "\(program.bytes.count >> 20) MB of free space")
+          + "\(program.bytes.count >> 20) MB of free space", isTemporary: true)
     }
   }
 
@@ -190,12 +191,14 @@ package final class HostReach: Sendable {
     do throws(SystemFailure) {
       return try await work()
     } catch {
-      throw failure(error.kind, "\(error)")
+      throw failure(error.kind, "\(error)", isTemporary: error.isTemporary)
     }
   }
 
-  private func failure(_ kind: SystemFailure.Kind, _ text: String) -> SystemFailure {
-    SystemFailure(kind, "host \(entry.name): \(text)")
+  private func failure(_ kind: SystemFailure.Kind, _ text: String, isTemporary: Bool = false)
+    -> SystemFailure
+  {
+    SystemFailure(kind, "host \(entry.name): \(text)", isTemporary: isTemporary)
   }
 }
 

@@ -30,7 +30,6 @@ package struct HostReview: Sendable {
     $root true && echo root
     command -v nft && echo nft
     $root unshare -n tc qdisc add dev lo root netem delay 1ms && echo netem
-    df -Pk . | awk 'NR == 2 { print "free " $4 }'
     """
   private static let path = "/usr/sbin:/usr/bin:/sbin:/bin"
   private static let timeout = Duration.seconds(20)
@@ -45,8 +44,7 @@ package struct HostReview: Sendable {
     isRootAllowed = lines.contains("root")
     hasFilter = lines.contains("nft")
     canShapePackets = lines.contains("netem")
-    freeBytes = lines.last { $0.hasPrefix("free ") }.flatMap { Int($0.dropFirst(5)) }
-      .map { $0 << 10 }
+    freeBytes = try await host.probe().freeBytes
     clock = try await Self.clock(of: host)
   }
 
@@ -69,34 +67,19 @@ package struct HostReview: Sendable {
 }
 
 extension ReachedHosts {
-  /// The port at which the ways between hosts are tried: one of those that runs use.
-  private static let triedPort = 12_001
-
-  /// The ways that are closed: from the controller to each host, and from each host to the others.
-  /// Runs need all of them, at the addresses of the inventory.
-  package func closedWays() async throws(SystemFailure) -> [String] {
-    var claims: [AddressClaim] = []
+  /// The paths that are closed on a port, such as `mq1 to mq2 (10.0.0.2)`. Runs need those from the
+  /// controller to each host, and between the hosts.
+  package func closedPaths(port: Int) async throws(SystemFailure) -> [String] {
     var closed: [String] = []
-    do throws(SystemFailure) {
-      for host in hosts {
-        try await claims.append(
-          host.host.claim(host.address, port: Self.triedPort, whenFree: []))
+    for target in hosts {
+      let claim = try await target.host.claim(target.address, port: port, whenFree: [])
+      let sources = ([LocalHost()] + hosts.map(\.host)).filter { $0.name != target.host.name }
+      for source in sources
+      where (try? await source.accepts(target.address, port: port, timeout: .seconds(3))) != true {
+        closed.append("\(source.name) to \(target.host.name) (\(target.address))")
       }
-      let travellers: [any Host] = [LocalHost()] + hosts.map(\.host)
-      for from in travellers {
-        for to in hosts where to.host.name != from.name {
-          let isOpen = try await from.accepts(
-            to.address, port: Self.triedPort, timeout: .seconds(3))
-          if !isOpen {
-            closed.append("\(from.name) to \(to.host.name) (\(to.address):\(Self.triedPort))")
-          }
-        }
-      }
-    } catch {
-      for claim in claims { await claim.release() }
-      throw error
+      await claim.release()
     }
-    for claim in claims { await claim.release() }
     return closed
   }
 }

@@ -47,7 +47,10 @@ extension HostSurvey {
   init?(_ output: String, digest: String) {
     var said: [String: String] = [:]
     for line in output.textLines {
-      guard let pair = line.removingBytePrefix(Self.mark)?.cut(atFirst: "=") else { continue }
+      // A shell that sets the terminal's title prints no newline after it.
+      guard let start = line.firstRange(of: Self.mark)?.upperBound,
+        let pair = String(line[start...]).cut(atFirst: "=")
+      else { continue }
       said[pair.before] = pair.after
     }
     guard said["end"] != nil, let machine = said["machine"], let user = said["user"],

@@ -35,6 +35,19 @@ package struct ReachedHost: Sendable {
     }
   }
 
+  /// How many calls have failed because it could not be reached.
+  package var unansweredCalls: Int { agent.unansweredCalls }
+
+  /// Its free space, and which of its peers it reaches on this port.
+  package func probe(_ peers: [ReachedHost] = [], port: Int = 0) async throws(SystemFailure)
+    -> HostProbe
+  {
+    try await agent.probe(directory: directory, addresses: peers.map(\.address), port: port)
+  }
+
+  /// Makes waiting and later calls fail at once.
+  package func abandon() { agent.abandon() }
+
   /// Ends the agent, removes the host's program and logs out; a later use brings it again.
   package func leaveNothing() async throws(SystemFailure) {
     await agent.close()
@@ -75,48 +88,84 @@ package struct ReachedHosts: Sendable {
     _ inventory: HostInventory, options: SSHOptions, program: NodeProgramFile,
     isAlone: Bool = true
   ) async throws(SystemFailure) {
-    var reached: [ReachedHost] = []
-    var failures: [SystemFailure] = []
-    let results = try await Self.tried(
-      inventory, options: options, program: program, isAlone: isAlone)
-    for result in results {
-      switch result {
-      case .success(let host): reached.append(host)
-      case .failure(let failure): failures.append(failure)
-      }
-    }
-    if failures.isEmpty, let twin = ReachedHosts(reached).twin { failures.append(twin) }
-    // Who is alone is so from now on.
-    if failures.isEmpty, isAlone { failures = await Self.failures(ofAgentsOn: reached) }
-    guard failures.isEmpty else {
-      for host in reached { await host.close() }
-      throw SystemFailure(
-        failures[0].kind, failures.map(\.description).joined(separator: "\n"))
-    }
-    hosts = reached
+    let (reached, missing) = try await Self.available(
+      in: inventory, options: options, program: program, isAlone: isAlone)
+    if !missing.isEmpty { await reached.close() }
+    try missing.check()
+    self = reached
   }
 
-  /// Starts the agents of all hosts; why some did not.
-  private static func failures(ofAgentsOn hosts: [ReachedHost]) async -> [SystemFailure] {
-    await withTaskGroup(of: SystemFailure?.self) { group in
-      for host in hosts {
+  /// Reaches as many hosts as it can, and says what is wrong with the others.
+  package static func available(
+    in inventory: HostInventory, options: SSHOptions, program: NodeProgramFile, isAlone: Bool
+  ) async throws(SystemFailure) -> (reached: ReachedHosts, missing: HostProblems) {
+    let results = try await tried(inventory, options: options, program: program, isAlone: isAlone)
+    let all = ReachedHosts(results.compactMap { try? $0.get() })
+    if let twin = all.twin {
+      await all.close()
+      throw twin
+    }
+    var missing = HostProblems()
+    for case (let entry, .failure(let failure)) in zip(inventory.hosts, results) {
+      missing.add(failure, of: entry.name)
+    }
+    guard isAlone else { return (all, missing) }
+    // An agent takes the lock when it starts.
+    let refusals = await all.failures { (host) async throws(SystemFailure) in
+      _ = try await host.host.facts()
+    }
+    for case (let host, let refusal?) in zip(all.hosts, refusals) {
+      missing.add(refusal, of: host.host.name)
+      await host.close()
+    }
+    return (ReachedHosts(zip(all.hosts, refusals).filter { $1 == nil }.map(\.0)), missing)
+  }
+
+  /// Throws if a host does not answer, or has too little space for a run.
+  package func checkDisks() async throws(SystemFailure) {
+    try await problems { (host) async throws(SystemFailure) in
+      guard try await host.probe().isDiskFull else { return }
+      throw SystemFailure(
+        .unavailable,
+        "the disk is full; free at least \(HostProbe.minimumFreeBytes >> 20) MiB in "
+          + host.directory,
+        isTemporary: true)
+    }.check()
+  }
+
+  /// Runs a check on all hosts at the same time.
+  package func problems(
+    _ check: @escaping @Sendable (ReachedHost) async throws(SystemFailure) -> Void
+  ) async -> HostProblems {
+    var problems = HostProblems()
+    for case (let host, let failure?) in zip(hosts, await failures(check)) {
+      problems.add(failure, of: host.host.name)
+    }
+    return problems
+  }
+
+  private func failures(
+    _ check: @escaping @Sendable (ReachedHost) async throws(SystemFailure) -> Void
+  ) async -> [SystemFailure?] {
+    await withTaskGroup(of: (Int, SystemFailure?).self) { group in
+      for (place, host) in hosts.enumerated() {
         group.addTask {
           do throws(SystemFailure) {
-            _ = try await host.host.facts()
-            return nil
+            try await check(host)
+            return (place, nil)
           } catch {
-            return error
+            return (place, error)
           }
         }
       }
-      return await group.reduce(into: []) { $0 += $1.map { [$0] } ?? [] }
+      return await group.reduce(into: hosts.map { _ in nil }) { $0[$1.0] = $1.1 }
     }
   }
 
   /// What came of each host, in their order.
-  package static func tried(
+  private static func tried(
     _ inventory: HostInventory, options: SSHOptions, program: NodeProgramFile,
-    isAlone: Bool = false
+    isAlone: Bool
   ) async throws(SystemFailure) -> [Result<ReachedHost, SystemFailure>] {
     var reaches: [HostReach] = []
     for entry in inventory.hosts {
@@ -140,7 +189,7 @@ package struct ReachedHosts: Sendable {
   }
 
   /// What is wrong if two are one machine and use one directory: they would disturb each other.
-  package var twin: SystemFailure? {
+  private var twin: SystemFailure? {
     for (place, host) in hosts.enumerated() {
       for earlier in hosts[..<place] where earlier.survey.place == host.survey.place {
         return SystemFailure(

@@ -30,7 +30,8 @@ enum Connector {
     throw SystemFailure(
       isLate ? .timedOut : .unavailable,
       "no connection to \(host), port \(port), within \(limit.written): \(reason). Check that the "
-        + "host is up, that sshd listens on this port, and that no firewall blocks it.")
+        + "host is up, that sshd listens on this port, and that no firewall blocks it.",
+      isTemporary: true)
   }
 
   private struct ErrorNumber: Error {
@@ -104,7 +105,8 @@ enum Connector {
       let reason = String(cString: gai_strerror(code))
       return .failure(
         SystemFailure(
-          .unavailable, "cannot resolve \(host): \(reason). Check the name, or use an IP address."
+          .unavailable, "cannot resolve \(host): \(reason). Check the name, or use an IP address.",
+          isTemporary: code == EAI_AGAIN
         ))
     }
     defer { freeaddrinfo(first) }

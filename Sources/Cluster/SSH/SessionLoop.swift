@@ -144,7 +144,10 @@ final class SessionLoop {
       // sshd allows ten programs at once on a connection, unless MaxSessions says otherwise.
       if case .forward = pump.order.kind {
         pump.order.fail(
-          SystemFailure(.unavailable, "\(wire.place) refused TCP forwarding: \(reason)"))
+          SystemFailure(
+            .unavailable, "\(wire.place) refused TCP forwarding: \(reason)",
+            // 2 is SSH_OPEN_CONNECT_FAILED: the jump host cannot reach the target.
+            isTemporary: reason.contains("error(2)")))
       } else if pumps.contains(where: { $0.phase != .opening }) {
         queue.append(pump.order)
       } else if !pumps.isEmpty || lastEnd.map({ clock.now() - $0 < Self.afterlife }) == true {

@@ -204,6 +204,9 @@ package struct Waiting: Hashable, Sendable {
 
 /// How a run ended.
 package struct RunOutcome: Hashable, Sendable {
+  /// That of a run that was cancelled.
+  package static let aborted = RunOutcome(warnings: [], largestLag: .zero)
+
   /// What went wrong without making the run worthless, for people.
   package var warnings: [String]
   /// By how much the event loop was late at worst.

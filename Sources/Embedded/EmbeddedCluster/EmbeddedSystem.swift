@@ -9,7 +9,7 @@ package import Systems
 /// A cluster of nodes of our own broker, each a process `stoat-node broker`.
 ///
 /// Links, processes and files are as those of `RabbitMQSystem`, and so are its queue types.
-package final class EmbeddedSystem: MountedSystem, Sendable {
+package final class EmbeddedSystem: HostedSystem, MountedSystem, Sendable {
   /// What is not fixed by the plan.
   package struct Options: Sendable {
     /// How nodes of any broker are run.
@@ -40,6 +40,7 @@ package final class EmbeddedSystem: MountedSystem, Sendable {
 
   /// Addresses, ports and paths of this run.
   package let layout: NodeLayout
+  package var nodeLayout: NodeLayout { layout }
   /// The processes of the nodes and of the relays.
   package let processes: NodeProcesses
   /// The relays and links of the run.
@@ -104,7 +105,7 @@ package final class EmbeddedSystem: MountedSystem, Sendable {
       Setting("net-tick", "\(configuration.plan.netTick)"),
       Setting("addresses", layout.addresses),
     ]
-    settings += disks.settings
+    settings += disks.settings + layout.settings(of: hosts)
     if filter != nil { settings.append(Setting(.cutsBetweenNodes, "by nftables")) }
     if !options.plantedBugs.isEmpty {
       settings.append(Setting(.plantedBugs, options.plantedBugs.joined(separator: ", ")))

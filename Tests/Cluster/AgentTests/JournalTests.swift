@@ -14,13 +14,13 @@ import Testing
   init() throws { scratch = try ScratchDirectory() }
 
   @Test func whatIsRemembered() throws {
-    var journal = try RequestJournal(at: path, bootID: "boot")
+    var journal = RequestJournal(at: path, bootID: "boot")
     for id in 1...4 as ClosedRange<UInt64> {
       #expect(try journal.begin(id, oldest: 1) == nil)
       if id < 3 { journal.finish(id, [UInt8(id)]) }
     }
     journal.finish(4, Array(repeating: 0, count: Frame.mostPayload + 1))
-    var next = try RequestJournal(at: path, bootID: "boot")
+    var next = RequestJournal(at: path, bootID: "boot")
     #expect(next.memory == journal.memory)
     #expect(try next.begin(2, oldest: 2) == .done([2]))
     #expect(try next.begin(3, oldest: 2) == .begun)
@@ -28,13 +28,13 @@ import Testing
     #expect(try next.begin(5, oldest: 3) == nil)
     // Nobody will ask for what is older than the oldest.
     #expect(try next.begin(2, oldest: 3) == nil)
-    let afterBoot = try RequestJournal(at: path, bootID: "another")
+    let afterBoot = RequestJournal(at: path, bootID: "another")
     #expect(afterBoot.memory != journal.memory)
   }
 
   /// A journal that is not whole says that all is forgotten; it never forgets in silence.
   @Test func damagedFiles() throws {
-    var journal = try RequestJournal(at: path, bootID: "boot")
+    var journal = RequestJournal(at: path, bootID: "boot")
     var ends = [try size()]
     _ = try journal.begin(1, oldest: 1)
     ends.append(try size())
@@ -48,7 +48,7 @@ import Testing
     let cut = (0..<bytes.count).filter { !ends.contains($0) }.map { Array(bytes[..<$0]) }
     for bytes in damaged + cut {
       try LocalHost().writeNow(FilePiece(path: path, bytes: bytes, mode: 0o600))
-      #expect(try RequestJournal(at: path, bootID: "boot").memory != journal.memory)
+      #expect(RequestJournal(at: path, bootID: "boot").memory != journal.memory)
     }
   }
 
@@ -56,14 +56,14 @@ import Testing
 
   /// It does not grow with what is done.
   @Test func itStaysSmall() throws {
-    var journal = try RequestJournal(at: path, bootID: "boot")
+    var journal = RequestJournal(at: path, bootID: "boot")
     let answer = Array(repeating: 1 as UInt8, count: 20_000)
     for id in 1...1000 as ClosedRange<UInt64> {
       #expect(try journal.begin(id, oldest: max(1, id - 1)) == nil)
       journal.finish(id, answer)
     }
     #expect(try size() < 5 << 20)
-    var next = try RequestJournal(at: path, bootID: "boot")
+    var next = RequestJournal(at: path, bootID: "boot")
     #expect(try next.begin(1000, oldest: 1) == .done(answer))
   }
 
@@ -71,7 +71,7 @@ import Testing
   @Test func aDaemonIsFoundByItsRequest() async throws {
     let client = UInt64.random(in: 0 ... .max)
     let name = String(client, radix: 36)
-    var journal = try RequestJournal(
+    var journal = RequestJournal(
       at: scratch.file("agent-\(name).journal"), bootID: try LocalHost().facts().bootID)
     for id in [7, 8] as [UInt64] { _ = try journal.begin(id, oldest: 1) }
     var daemon = Daemon(

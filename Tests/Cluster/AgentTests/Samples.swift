@@ -23,6 +23,7 @@ struct Samples {
       .exchange(
         Blob(bytes()), .tcp(text(), port: number()), .length(at: 2, more: 6), timeout: .zero),
       .claim(text(), port: number(), whenFree: list { $0.number() }), .release(draws.next()),
+      .probe(directory: text(), addresses: list { $0.text() }, port: number()),
     ]
   }
 
@@ -45,6 +46,7 @@ struct Samples {
         .marks(MarkSearch(directory: text(), tokens: list { $0.text() }, unseen: number())),
         .bytes(nil), .bytes(Blob(bytes())), .sum(nil), .sum(FileSum(bytes(), mode: 0o640)),
         .files([nil, file, nil]), .flag(true), .flag(false), .claim(draws.next()),
+        .probe(HostProbe(freeBytes: number(), reached: list { $0.text() })),
       ]
   }
 

@@ -105,7 +105,7 @@ import Testing
     // Both are the same machine.
     #expect(clock.offset >= .zero - clock.error && clock.offset <= clock.error)
     #expect(try #require(review.freeBytes) > 0)
-    #expect(try await hosts.closedWays().isEmpty)
+    #expect(try await hosts.closedPaths(port: 12_001).isEmpty)
     await hosts.close()
   }
 }

@@ -1,3 +1,4 @@
+import Environment
 import Operations
 
 /// Evidence of every kind, with everything there and with everything missing.
@@ -48,9 +49,15 @@ extension EventSampler {
   }
 
   mutating func watch() -> HarnessWatch {
-    HarnessWatch(
+    var watch = HarnessWatch(
       loopLag: maybe { .nanoseconds($0.amount()) }, relayLag: maybe { .nanoseconds($0.amount()) },
       stolenPerMille: maybe { min($0.small(), 1_000) }, loadHundredths: maybe { $0.small() })
+    watch.hostOutages = HostOutage.State.allCases.filter { _ in flag() }.map { state in
+      HostOutage(
+        of: "mq\(small())", state, from: Instant(nanoseconds: Int64(amount())),
+        to: maybe { Instant(nanoseconds: Int64($0.amount())) })
+    }
+    return watch
   }
 
   private mutating func emptiness() -> EmptinessEvidence {

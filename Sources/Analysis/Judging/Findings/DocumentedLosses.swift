@@ -20,6 +20,9 @@ struct DocumentedLosses {
   private let outages: [Instant]
   /// What the faults did; nil before rules 4, and in the simulator, which names each loss's cause.
   private let effects: FaultEffects?
+  /// Nil before rules 5, and for the generated schedules of the simulator, whose faults outpace
+  /// its polls.
+  private let mirrorFailures: [MirrorFailure]?
   /// The leader changes, which name the node of each classic queue.
   private let leaders: [BrokerEvent]
 
@@ -41,6 +44,10 @@ struct DocumentedLosses {
     self.includesSplits = includesSplits
     outages = Self.majorityOutages(in: run)
     effects = run.identity.isSimulated ? nil : run.timeline.effects
+    let isGenerated =
+      run.schedule.name == TestPlan.drawnScheduleName
+      || run.schedule.steps.contains(where: \.isOptional)
+    mirrorFailures = run.identity.isSimulated && isGenerated ? nil : run.timeline.mirrorFailures
     leaders = run.timeline.brokerEvents.map(\.event).filter { $0.kind == .leader }
   }
 
@@ -82,6 +89,25 @@ struct DocumentedLosses {
       .occur(from: start, to: witness.to)
   }
 
+  /// Whether a mirrored queue lost a message while no documented cause was at work.
+  private func lacksCause(_ guarantee: Guarantee, of queue: QueueResult) -> Bool {
+    guard queue.kind == .mirrored, let mirrorFailures else { return false }
+    switch guarantee {
+    case .atLeastOnce, .exactlyOnceEffect: return queue.undocumentedLosses > 0
+    case .queueLifecycle, .routing:
+      return (queue.finding(guarantee)?.witnesses ?? []).contains {
+        !mirrorFailures.explainLoss(in: queue.description.id, publishedAt: $0.from, goneBy: $0.to)
+      }
+    // Dead-lettering is documented to lose messages in any failover.
+    default: return false
+    }
+  }
+
+  /// Whether the run had a documented cause of loss, and the queue lost messages beyond it.
+  func areExceeded(_ guarantee: Guarantee, by queue: QueueResult) -> Bool {
+    mirrorFailures?.isEmpty == false && lacksCause(guarantee, of: queue)
+  }
+
   /// Whether every violation of a guarantee by a queue is documented.
   func include(_ guarantee: Guarantee, of queue: QueueResult) -> Bool {
     if queue.kind == .stream {
@@ -99,11 +125,30 @@ struct DocumentedLosses {
       finding.witnesses.allSatisfy({ mayBeCaused($0, in: queue) })
     else { return false }
     if Self.splits.contains(guarantee) { return includesSplits && queue.kind == .mirrored }
-    return queue.reportsOnlyLosses(guarantee)
+    return queue.reportsOnlyLosses(guarantee) && !lacksCause(guarantee, of: queue)
+  }
+}
+
+extension RunResult {
+  /// Why a violation is not the documented loss that it resembles; nil if it resembles none.
+  package func nearDocumentedLoss(_ signature: FindingSignature) -> String? {
+    guard let kind = signature.queueType, kind != .quorum, !faultSpans.isEmpty,
+      let guarantee = guarantees.first(where: { $0.rawValue == signature.guarantee }),
+      queues(of: kind).contains(where: { $0.reportsOnlyLosses(guarantee) })
+    else { return nil }
+    let count = queues(of: kind).reduce(0) { $0 + $1.undocumentedLosses }
+    guard count > 0 else {
+      return "RabbitMQ documents losses of \(kind.displayName) queues, but not at that time."
+    }
+    return "For \(Readable.counted(count, "lost message")) there was no partition, "
+      + "unsynchronised promotion or failure of every replica at the time."
   }
 }
 
 extension QueueResult {
+  /// How many messages a mirrored queue lost without a documented cause.
+  package var undocumentedLosses: Int { finding(.atLeastOnce)?.undocumentedLosses ?? 0 }
+
   /// Whether all violations of a guarantee are lost messages.
   func reportsOnlyLosses(_ guarantee: Guarantee) -> Bool {
     switch guarantee {

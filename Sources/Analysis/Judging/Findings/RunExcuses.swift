@@ -37,6 +37,11 @@ struct RunExcuses {
     if queues.isEmpty, run.kinds.contains(.mirrored) {
       return run.queues.allSatisfy { isNamed(.cleanLogs, of: $0) } ? .expectation : nil
     }
+    // An expected loss is that of the run's documented cause, and no other.
+    let guarantee = run.guarantees.first { $0.rawValue == signature.guarantee }
+    if let guarantee, queues.contains(where: { documented.areExceeded(guarantee, by: $0) }) {
+      return nil
+    }
     if predictedVerdict(of: .run) == .invalid {
       // Where documented losses make the run invalid, they are what was predicted.
       let lossy = run.queues.filter {
@@ -46,9 +51,7 @@ struct RunExcuses {
         return .expectation
       }
     }
-    guard !queues.isEmpty,
-      let guarantee = run.guarantees.first(where: { $0.rawValue == signature.guarantee })
-    else {
+    guard !queues.isEmpty, let guarantee else {
       // An invariant of the simulator belongs to no queue type.
       return run.queues.allSatisfy { isPredicted(.cleanLogs, of: $0) } ? .expectation : nil
     }

@@ -43,14 +43,17 @@ package struct RunFindings: Hashable, Sendable {
       violation.exemption = excuses.exemption(of: violation.signature, by: queues)
       violations.append(violation)
     }
-    for finding in run.judgement.application?.findings(.invalid) ?? [] {
+    let isSpoiled = result.hostFailure != nil
+    for finding in run.judgement.application?.findings(.invalid) ?? [] where !isSpoiled {
       violations.append(
         SignedViolation(
           run.signature(of: finding.kind), queue: nil,
           detail: Readable.printable("\(finding.clause) (\(finding.example))")))
     }
-    doubt = excuses.brokenCluster ?? RunDoubt(about: run, isExcused: excuses.accepts)
-    if purpose == .search { crashes = SignedViolation.unexplainedCrashes(in: run) }
+    doubt =
+      result.hostFailure.map(RunDoubt.incomplete) ?? excuses.brokenCluster
+      ?? RunDoubt(about: run, isExcused: excuses.accepts)
+    if purpose == .search, !isSpoiled { crashes = SignedViolation.unexplainedCrashes(in: run) }
     if let control = result.control, purpose != .search {
       add(control, expecting: excuses.controlVerdict)
     }
@@ -60,7 +63,7 @@ package struct RunFindings: Hashable, Sendable {
           violation.signature, detail: violation.detail, isExpected: violation.exemption != nil))
     }
     let outcomes = zip(result.expectation?.terms ?? [], result.outcomes ?? [])
-    let unmet = purpose == .search ? [] : outcomes.filter { !$0.1.isMet }
+    let unmet = purpose == .search || isSpoiled ? [] : outcomes.filter { !$0.1.isMet }
     let violated = findings.map(\.signature.withoutCrashSite)
     let unexpected = findings.filter { !$0.isExpected }.map(\.signature)
     // An inconclusive run does not refute its scenario.

@@ -30,3 +30,19 @@ extension FaultEffects {
     return incident
   }
 }
+
+extension MirrorFailure {
+  /// The key `mirror_failures` of a run in results.json.
+  static let listCodec = JSONCodec<[MirrorFailure]>.object { field in
+    _ = try field("version", { _ in 1 }, .integer(in: 1...1))
+    return try field("items", \.self, .list(codec))
+  }
+
+  private static let codec = JSONCodec<MirrorFailure>.object { field in
+    try MirrorFailure(
+      field("cause", \.cause, .choice),
+      of: field("queue", \.queue, .optional(.queue()), omitting: nil),
+      from: field("from_ns", \.from, .instant),
+      lastPublish: field("last_publish_ns", \.lastPublish, .instant, omitting: .never))
+  }
+}

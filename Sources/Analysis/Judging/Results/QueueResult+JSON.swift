@@ -38,6 +38,8 @@ extension QueueResult {
         guarantee: guarantee, queue: queue, judgement: named[0], violations: violations,
         witnesses: field("witnesses", \.witnesses, .list(witness)), exercises: exercises)
       finding.exemptions = try field("exemptions", \.exemptions, .list(exemption), omitting: [])
+      finding.undocumentedLosses = try field(
+        "undocumented_losses", \.undocumentedLosses, .count, omitting: 0)
       return finding
     }
   }

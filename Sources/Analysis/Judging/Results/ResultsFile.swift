@@ -75,6 +75,9 @@ package enum ResultsFile {
         "broker_closes", \.timeline.brokerCloses, .list(close), omitting: [])
       timeline.effects = try field(
         "effects", \.timeline.effects, .optional(FaultEffects.codec), omitting: nil)
+      timeline.mirrorFailures = try field(
+        "mirror_failures", \.timeline.mirrorFailures, .optional(MirrorFailure.listCodec),
+        omitting: nil)
       var judgement = RunJudgement(
         queues: queues, schedule: schedule, timeline: timeline, warnings: warnings)
       judgement.traffic = traffic

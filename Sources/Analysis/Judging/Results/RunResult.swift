@@ -282,6 +282,8 @@ package struct RunWarning: Hashable, Sendable {
     case otherPlan = "other-plan"
     /// A step was skipped without which the scenario cannot reproduce its bug.
     case skippedStep = "skipped-step"
+    /// A host was unreachable, rebooted or had a full disk.
+    case hostFailure = "host-failure"
     /// Something was left behind on the machine.
     case leftovers
     /// Anything else.
@@ -301,7 +303,7 @@ package struct RunWarning: Hashable, Sendable {
   /// Whether the run cannot be called valid because of it.
   package var spoilsRun: Bool {
     switch kind {
-    case .historyWrite, .truncated, .shortLoad, .otherPlan, .skippedStep: true
+    case .historyWrite, .truncated, .shortLoad, .otherPlan, .skippedStep, .hostFailure: true
     case .selfWatch, .leftovers, .other: false
     }
   }

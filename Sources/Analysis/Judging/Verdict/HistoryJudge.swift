@@ -85,7 +85,10 @@ package struct HistoryJudge: Sendable {
       header: header, mayHaveFaults: imported?.hasFaults ?? true,
       applicationRules: plan.application == nil ? nil : plan.criteria.rules)
     destroyed = DestroyedQueues(plan, system: header.system)
-    faults = FaultEffectTracker(header: header, plan: liveness)
+    faults = FaultEffectTracker(
+      header: header, plan: liveness,
+      followsMirrors: plan.criteria.rules >= .causes
+        && header.queues.contains { $0.kind == .mirrored })
     if ImportedKnowledge(header) == nil { latency = LatencyTracker(header: header) }
     healedSteps = Dictionary(
       PlannedSchedule(plan.schedule).steps.compactMap { step in step.ends.map { (step.id, $0) } },
@@ -163,6 +166,7 @@ package struct HistoryJudge: Sendable {
     latency?.confirm(late: suite.lateConfirms)
     timeline.dateLogLines(by: header)
     if self.plan.criteria.rules >= .effects { timeline.effects = faults.effects.merged }
+    timeline.mirrorFailures = faults.mirrorFailures
     let answers = report.answers.map { answer in
       var answer = answer
       answer.report = adapt(destroyed.excusing(answer.report))
@@ -198,6 +202,7 @@ package struct HistoryJudge: Sendable {
     run.requireGroupMinimums(of: plan)
     run.application = attribution.map { ApplicationResult($0, timeline: timeline) }
     run.require(traffic.conclude(), untouched: traffic.untouchedQueues)
+    run.discount(timeline.hostOutages, in: plan)
     return Judged(
       run: run, plan: plan, isPlanKnown: isPlanKnown, header: header, length: last - .zero,
       answers: answers, imported: imported, ownFindings: report.findings)

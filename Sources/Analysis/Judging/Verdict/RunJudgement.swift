@@ -26,12 +26,15 @@ package struct RunJudgement: Hashable, Sendable {
 
   /// The worst of the queues' verdicts, and never valid while `doubts` is not empty.
   package var verdict: Verdict {
-    let judged = max(queues.map(\.verdict).max() ?? .unknown, application?.verdict ?? .valid)
+    // An application was promised only the planned faults.
+    let ofApplication = hostFailure == nil ? application?.verdict : nil
+    let judged = max(queues.map(\.verdict).max() ?? .unknown, ofApplication ?? .valid)
     return doubts.isEmpty ? judged : max(judged, .unknown)
   }
 
   /// Why the run as a whole cannot be called valid, apart from what was found about its queues.
   package var doubts: [String] {
+    if let hostFailure { return [hostFailure] }
     if queues.isEmpty { return ["no queue was checked"] + shortcomings }
     if application != nil { return applicationDoubts + shortcomings }
     let isIdle = queues.allSatisfy(\.required.isEmpty)
@@ -40,6 +43,8 @@ package struct RunJudgement: Hashable, Sendable {
 
   /// What is missing from the run, so that nothing about it is valid whatever is asked.
   package var shortcomings: [String] {
+    // An early end and failed faults follow from it.
+    if let hostFailure { return [hostFailure] }
     var shortcomings = endedEarly ? ["the run ended early"] : []
     shortcomings += faultCourses.filter(\.isInDoubt).map(\.doubt)
     return shortcomings + warnings.filter(\.spoilsRun).map(\.text)

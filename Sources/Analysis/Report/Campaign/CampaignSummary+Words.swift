@@ -46,25 +46,17 @@ extension CampaignSummary {
     let faulted = cohort.results.map(\.run).filter {
       !$0.schedule.steps.isEmpty && !$0.queues(of: kind).isEmpty
     }
-    let runs = faulted.compactMap { RunLosses($0, kind) }
-    let lossy = runs.filter { $0.lost > 0 }
-    let all = faulted.count
-    let name = Readable.sentence(kind.displayName)
-    if all == 0 { return "\(name): there was no run with faults." }
-    if runs.isEmpty {
-      return "\(name) queues had no definite loss; the result is inconclusive in "
-        + "\(Readable.counted(all, "run")) with faults."
+    if faulted.isEmpty {
+      return "\(Readable.sentence(kind.displayName)): there was no run with faults."
     }
-    let silent = all - runs.count
-    let rest = silent == 0 ? "" : "; \(Readable.counted(silent, "more run")) inconclusive"
-    let lost = lossy.reduce(0) { $0 + $1.lost }
-    let confirmed = runs.reduce(0) { $0 + $1.confirmed }
+    var totals = QueueTypeTotals(kind)
+    for losses in faulted.map({ RunLosses($0, kind) }) {
+      totals.add(lost: losses?.lost, of: losses?.confirmed ?? 0)
+    }
     // Runs of several schedules are no sample of one.
-    let limit = cohort.faults.count == 1 ? bound(lossy: lossy.count, of: runs.count) : ""
+    let limit = cohort.faults.count == 1 ? bound(lossy: totals.lossyRuns, of: totals.runs) : ""
     let allowed = AllowedLosses.qualifier(of: faulted.flatMap { $0.queues(of: kind) })
-    return "\(name) queues lost confirmed messages in "
-      + "\(lossy.count) of \(Readable.counted(runs.count, "run")) with faults: "
-      + "\(Readable.count(lost)) of \(Readable.count(confirmed))\(allowed)\(rest).\(limit)"
+    return totals.sentence(qualifier: allowed) + limit
   }
 
   /// What so many runs say of others like them: at least so many lose something, or at most.

@@ -19,6 +19,9 @@ struct Headline {
 
   /// The whole sentence, and then ever fewer of its clauses.
   var wordings: [String] {
+    if let failure = result.hostFailure, result.verdict != .invalid {
+      return ["The test could not run: \(failure)."]
+    }
     if let answer = ApplicationAnswer.all(in: [run]).first { return [answer.text] }
     if types.isEmpty { return ["No queue was checked."] }
     let lossy = types.filter { Self.lost($0) > 0 }.sorted { Self.lost($0) > Self.lost($1) }
@@ -32,6 +35,7 @@ struct Headline {
         && (lossy.isEmpty || !violation.isLoss) && (invariant == nil || !violation.isAboutLogs)
     }
     if let other { clauses.append(clause(about: other, isFirst: isFirst)) }
+    if let failure = result.hostFailure { clauses.append("the run is incomplete: " + failure) }
     if let control = result.control, control.verdict != .valid {
       clauses.append("the control run without faults was \(control.verdict.rawValue)")
     }

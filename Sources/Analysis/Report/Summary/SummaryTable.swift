@@ -119,15 +119,8 @@ struct SummaryTable {
   }
 
   private static func linearizable(_ type: QueueTypeResult) -> TextTable.Cell {
-    // What no unordered queue can do, no FIFO queue can.
-    let isViolated = type.judgement(of: .linearizableBag) == .violated
-    let judgement: Judgement? = isViolated ? .violated : type.judgement(of: .linearizableFIFO)
-    switch judgement {
-    case .held: return TextTable.Cell(text: "yes", tone: .good)
-    case .violated: return TextTable.Cell(text: "no", tone: .bad)
-    case .unknown: return TextTable.Cell(text: "unknown", tone: .doubtful)
-    case .notExercised, nil: return TextTable.Cell(text: "not tested", tone: .faint)
-    }
+    let answer = LinearizabilityAnswer(type)
+    return TextTable.Cell(text: answer.rawValue, tone: answer.tone)
   }
 
   private static func cell(_ count: Int?) -> TextTable.Cell {

@@ -23,6 +23,10 @@ package struct RunTimeline: Hashable, Sendable {
   package var worstLag: Duration?
   /// What the faults and failures did; nil before rules 4.
   package var effects: FaultEffects?
+  /// The documented causes of loss in mirrored queues; nil without such queues, and before rules 5.
+  package var mirrorFailures: [MirrorFailure]?
+  /// results.json stores them as a warning.
+  package var hostOutages: [HostOutage] = []
 
   /// A timeline of nothing.
   package init() {}
@@ -51,6 +55,7 @@ package struct RunTimeline: Hashable, Sendable {
         brokerCloses.append(close)
       }
     case .watched(let watch):
+      if !watch.hostOutages.isEmpty { hostOutages = watch.hostOutages }
       worstLag = [worstLag, watch.loopLag, watch.relayLag].compactMap(\.self).max()
     default: break
     }

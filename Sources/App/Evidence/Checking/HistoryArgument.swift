@@ -21,7 +21,8 @@ package struct HistoryArgument: Sendable {
       location = path
       isRun = false
     } else {
-      let opened = try BundleAccess.open(path, acceptsRehearsal: acceptsRehearsal)
+      let opened = try BundleAccess.open(
+        path, accepting: acceptsRehearsal ? [.run, .rehearsal] : [.run])
       location = opened
       isRun = Paths.isDirectory(opened)
     }

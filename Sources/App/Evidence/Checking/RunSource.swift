@@ -10,9 +10,17 @@ package struct RunSource {
   /// Where its files are.
   package let directory: String
 
-  package init(_ path: String) throws {
+  /// With `acceptsCollection`, a bundle may also be that of a night, an assessment or a rehearsal.
+  package init(_ path: String, acceptsCollection: Bool = false) throws {
     name = path
-    directory = try BundleAccess.open(path)
+    directory = try BundleAccess.open(
+      path, accepting: acceptsCollection ? RunManifest.Format.allCases : [.run])
+  }
+
+  /// A run inside a collection.
+  package init(_ path: String, in collection: RunSource) {
+    name = "\(collection.name)/\(path)"
+    directory = "\(collection.directory)/\(path)"
   }
 
   package var isBundle: Bool { name != directory }

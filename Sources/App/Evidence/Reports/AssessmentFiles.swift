@@ -8,7 +8,8 @@ package import Store
 
 /// The record, the reports and the manifest in the directory of an assessment.
 package struct AssessmentFiles: Sendable {
-  static let pageName = "assessment.html"
+  package static let pageName = "assessment.html"
+  package static let markdownName = "assessment.md"
   package static let recordName = "assessment.json"
   /// Exists while the assessment can be resumed.
   package static let progressName = ".progress.json"
@@ -58,7 +59,7 @@ package struct AssessmentFiles: Sendable {
     let report = AssessmentReport(
       assessment, links: RunLinks(page: path(Self.pageName)).paths(to: assessment.results))
     return [
-      (Self.pageName, report.html), ("assessment.md", report.markdown),
+      (Self.pageName, report.html), (Self.markdownName, report.markdown),
       ("junit.xml", JUnitReport(assessment).text),
     ]
   }

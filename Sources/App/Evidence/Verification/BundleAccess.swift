@@ -1,5 +1,5 @@
 import Program
-import RunFiles
+package import RunFiles
 import Glibc
 import Store
 
@@ -18,11 +18,13 @@ package enum BundleAccess {
   ///
   /// Throws a `CommandFailure` with exit code 65 if the archive is refused or its files differ from
   /// its manifest. Results and signature are not checked.
-  package static func open(_ path: String, acceptsRehearsal: Bool = false) throws -> String {
+  package static func open(_ path: String, accepting formats: [RunManifest.Format] = [.run]) throws
+    -> String
+  {
     guard isBundle(path) else { return path }
     let scratch = try ScratchSpace.make()
     do {
-      return try unpack(path, into: scratch, acceptsRehearsal: acceptsRehearsal).path
+      return try unpack(path, into: scratch, accepting: formats).path
     } catch {
       ScratchSpace.remove(scratch)
       throw error
@@ -30,26 +32,29 @@ package enum BundleAccess {
   }
 
   /// Unpacks and checks a bundle in an empty directory.
-  static func unpack(_ path: String, into scratch: String, acceptsRehearsal: Bool = false) throws
+  static func unpack(
+    _ path: String, into scratch: String, accepting formats: [RunManifest.Format] = [.run]
+  ) throws
     -> RunDirectory
   {
     let run = try RunBundle.unpack(path, into: scratch)
-    if RunBundle.isNight(run) || AssessmentFiles(at: run.path) != nil {
+    let (format, subject): (RunManifest.Format, String) =
+      if RunBundle.isNight(run) { (.night, "a night") } else if AssessmentFiles(at: run.path) != nil
+      {
+        (.assessment, "an assessment")
+      } else if Paths.isFile("\(run.path)/\(RunCollection.rehearsalRecord)") {
+        (.rehearsal, "a rehearsal")
+      } else { (.run, "a run") }
+    guard formats.contains(format) else {
       throw CommandFailure(
         ExitStatus.corrupt,
-        "\(path): a bundle of \(RunBundle.isNight(run) ? "a night" : "an assessment"), not of a "
-          + "run; extract it with tar and name one of its runs")
-    }
-    let isRehearsal = Paths.isFile("\(run.path)/\(RunCollection.rehearsalRecord)")
-    if isRehearsal, !acceptsRehearsal {
-      throw CommandFailure(
-        ExitStatus.corrupt,
-        "\(path): a bundle of a rehearsal; extract it with tar and name one of its runs"
+        "\(path): a bundle of \(subject), not of a run; extract it with tar and name one of its "
+          + "runs"
       )
     }
     let problem: String?
     do {
-      problem = try RunManifest(in: run, format: isRehearsal ? .rehearsal : .run)?.differences(
+      problem = try RunManifest(in: run, format: format)?.differences(
         in: run, isBundle: true
       ).first?.description
     } catch {

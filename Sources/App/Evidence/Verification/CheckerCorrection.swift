@@ -11,6 +11,8 @@ import Store
 /// Only these excuse a difference in `stoat verify`. Undoing a correction turns today's result into
 /// the earlier one. A change to what a checker counts or decides needs a new case here.
 enum CheckerCorrection: Hashable, Sendable {
+  // Made after the sixth release.
+  case causeRules
   // Made after the fifth release.
   case effectRules
   // Made after the fourth release.
@@ -28,6 +30,13 @@ enum CheckerCorrection: Hashable, Sendable {
   /// The first release wrote history format 1 and no digest of the history. The format of the
   /// history decides, not a version that the results or the environment claim.
   static func made(since recorded: CompareResult, historyFormat: Int) -> [CheckerCorrection] {
+    if recorded.rules >= .causes { return [] }
+    return [.causeRules] + madeUpToRules4(since: recorded, historyFormat: historyFormat)
+  }
+
+  private static func madeUpToRules4(since recorded: CompareResult, historyFormat: Int)
+    -> [CheckerCorrection]
+  {
     if recorded.rules >= .effects { return [] }
     if recorded.rules == .account { return [.effectRules] }
     if recorded.rules == .evidence { return [.effectRules, .accountRules] }
@@ -46,6 +55,8 @@ enum CheckerCorrection: Hashable, Sendable {
 
   var summary: String {
     switch self {
+    case .causeRules:
+      "each message that a mirrored queue loses needs a documented cause at that time"
     case .effectRules:
       "a fault excuses only what it can cause, and a guarantee holds only if most of it was checked"
     case .accountRules:
@@ -74,7 +85,8 @@ enum CheckerCorrection: Hashable, Sendable {
   /// recorded answer where the history has what the change was about, so it remains unconfirmed.
   var isReproduced: Bool {
     switch self {
-    case .effectRules, .accountRules, .evidenceRules, .addedLiveness, .requeuePolicy, .timeLimits,
+    case .causeRules, .effectRules, .accountRules, .evidenceRules, .addedLiveness, .requeuePolicy,
+      .timeLimits,
       .addedFigures, .recoveryTimes, .brokerEvents, .shortLoad:
       true
     case .exerciseRules, .overtakingRules, .sendOrder, .possibleLosses, .witnessChoice,
@@ -86,6 +98,7 @@ enum CheckerCorrection: Hashable, Sendable {
   func undo(in result: inout CompareResult, of recheck: ResultRecheck) throws {
     // Reading results.json gives a term the earlier rule if it was recorded as not met.
     if self == .timeLimits { result.expectation = recheck.recorded.expectation }
+    if self == .causeRules { result.rules = .effects }
     if self == .effectRules { result.rules = .account }
     if self == .accountRules { result.rules = .evidence }
     if self == .evidenceRules { result.rules = .possibility }
@@ -101,6 +114,7 @@ enum CheckerCorrection: Hashable, Sendable {
     switch self {
     case .requeuePolicy: try Self.requeueToTheBack(in: &result, of: run)
     case .timeLimits: break
+    case .causeRules: try Self.judge(&result, of: run, by: .effects)
     case .effectRules: try Self.judgeWithoutEffects(&result, of: run)
     case .accountRules: try Self.judgeWithoutAccount(&result, of: run)
     case .evidenceRules: try Self.judge(&result, of: run, by: .possibility)

@@ -18,6 +18,7 @@ struct ResultFacts {
   private static let runKeys = [
     "verdict", "seed", "plan_digest", "history_sha256", "cluster", "schedule", "queues", "phases",
     "faults", "traffic", "broker_events", "omitted_broker_events", "application", "effects",
+    "mirror_failures",
   ]
   /// Releases stored a witness's `symptom` and an event's `violation` as part of their text.
   private static let proseKeys: Set<String> = [

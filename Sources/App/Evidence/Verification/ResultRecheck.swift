@@ -41,6 +41,10 @@ struct ResultRecheck {
     today.rules = .current
     today.run = run.today
     today.control = control?.today ?? checked.result.control
+    if recorded.rules < .causes {
+      today.run.judgement.timeline.mirrorFailures = nil
+      today.control?.judgement.timeline.mirrorFailures = nil
+    }
     if recorded.rules < .effects {
       today.run.judgement.timeline.effects = nil
       today.control?.judgement.timeline.effects = nil
@@ -100,7 +104,7 @@ struct RecheckedRun {
 
   init(in path: String, judged: Judged, fresh: RunResult, recorded: RunResult) {
     // A warning that follows from the history is not taken on trust: it can hide a violation.
-    var derived: [RunWarning.Kind] = [.truncated, .shortLoad]
+    var derived: [RunWarning.Kind] = [.truncated, .shortLoad, .hostFailure]
     if judged.header.format > 1 { derived.append(.selfWatch) }
     var trusted = recorded
     trusted.warnings.removeAll { warning in

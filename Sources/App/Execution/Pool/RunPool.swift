@@ -26,22 +26,27 @@ package final class RunPool: Sendable {
     let scratch: ScratchRuns?
     let linksLatest: Bool
     let observe: @Sendable (Event) -> Void
+    let leases: HostLeases
     let bootGate = BootGate()
   }
 
   package let workers: [RunWorker]
+  private let leases: HostLeases
 
   /// With `scratch`, the directories of shared clusters are removed, and failed runs are healed.
-  /// With `linksLatest`, the link `latest` follows the finished runs.
+  /// With `linksLatest`, the link `latest` follows the finished runs. With `holdsHosts`, remote
+  /// hosts stay locked until `stop`.
   package init(
     size: Int = 1, runsDirectory: String, reuse: ClusterReuse = .never, scratch: ScratchRuns? = nil,
-    linksLatest: Bool = false, observe: @escaping @Sendable (Event) -> Void = { _ in }
+    linksLatest: Bool = false, holdsHosts: Bool = false,
+    observe: @escaping @Sendable (Event) -> Void = { _ in }
   ) {
     precondition(size >= 1, "a pool has a worker")
+    leases = HostLeases(holds: holdsHosts)
     let settings = Settings(
       runsDirectory: Paths.absolute(runsDirectory), reuse: reuse, scratch: scratch,
       linksLatest: linksLatest,
-      observe: observe)
+      observe: observe, leases: leases)
     workers = (0..<size).map { RunWorker(index: $0, settings) }
   }
 
@@ -86,10 +91,11 @@ package final class RunPool: Sendable {
   /// not be stopped or undone.
   package func stop() async -> [String] {
     for worker in workers { worker.refuseRuns() }
-    return await withTaskGroup(of: [String].self) { group in
+    let left = await withTaskGroup(of: [String].self) { group in
       for worker in workers { group.addTask { await worker.stop() } }
       return await group.reduce([], +)
     }
+    return await left + leases.end()
   }
 
   /// Deletes the directory of a scratch run, unless `stoat heal` may need it.

@@ -143,20 +143,32 @@ package final class RunWorker: Sendable {
     let spec = request.spec
     if spec.system.traits.isVirtual { return try await simulate(request, tell: tell) }
     try RunPool.ensureDescriptors(for: spec.plans)
-    let hosts = try await spec.system.hosts?.reach()
+    var hosts: ReachedHosts?
+    if let inventory = spec.system.hosts {
+      hosts = try await settings.leases.take(inventory) { settings.observe(.warning($0)) }
+    }
     guard adopt({ $0.hosts = hosts }) else {
       await hosts?.close()
       throw CancellationError()
     }
-    let recording: Result<RecordedRun, any Error>
-    do {
-      let system = try await preflight(spec, on: hosts)
-      recording = .success(try await record(request, on: system, tell: tell))
-    } catch {
-      recording = .failure(error)
+    let monitor = HostMonitor(hosts?.hosts ?? [])
+    let recording: Result<RecordedRun, any Error> = await monitor.watching {
+      do {
+        let system = try await preflight(spec, on: hosts)
+        return .success(try await record(request, on: system, monitor: monitor, tell: tell))
+      } catch {
+        return .failure(error is ClusterRunFailure ? error : await monitor.cause(of: error))
+      }
     }
-    guard adopt({ ($0.system, $0.hosts) = (nil, nil) }) else { throw CancellationError() }
-    await hosts?.close()
+    guard adopt({ ($0.system, $0.hosts) = (nil, nil) }) else {
+      // A probe may have connected again.
+      await hosts?.close()
+      throw CancellationError()
+    }
+    if let hosts, let inventory = spec.system.hosts {
+      let isClean = monitor.failure == nil && (try? recording.get())?.leftovers.isEmpty == true
+      await settings.leases.giveBack(hosts, of: inventory, isClean: isClean)
+    }
     return try recording.get()
   }
 
@@ -179,7 +191,7 @@ package final class RunWorker: Sendable {
   }
 
   private func record(
-    _ request: RunRequest, on system: ResolvedSystem,
+    _ request: RunRequest, on system: ResolvedSystem, monitor: HostMonitor,
     tell: @escaping @Sendable (RunProgress) -> Void
   ) async throws -> RecordedRun {
     let spec = request.spec
@@ -196,6 +208,7 @@ package final class RunWorker: Sendable {
       _ = await system.stop()
       throw CancellationError()
     }
+    run.monitor = monitor
     if spec.system.isLocalRabbitMQ { run.bootGate = settings.bootGate }
     settings.observe(.began(spec.plan))
     guard let cluster else { return try await run.record(tell: tell) }

@@ -51,6 +51,7 @@ struct RabbitMQInstallations: Sendable {
       try first?.checkErlang()
       try next?.checkErlang()
     }
+    try RabbitMQHost.checkVersions(of: places)
     for host in places {
       try host.installation.checkErlang(on: host.place.host.name)
       try host.next?.checkErlang(on: host.place.host.name)
@@ -80,7 +81,7 @@ struct RabbitMQInstallations: Sendable {
     let home = try await home(of: spec)
     let upgraded: String?? =
       if let target = spec.upgradeTo { try await Self.home(ofUpgrade: target) } else { nil }
-    return try await atOnce(hosts.hosts) { (host) async throws(SystemFailure) in
+    let results = await atOnce(hosts.hosts) { (host) async throws(SystemFailure) in
       let installation = try await RabbitMQInstallation.find(
         home: host.reach.entry.rabbitmqHome ?? home, on: host.host)
       var found = RabbitMQHost(host.nodeHost, installation)
@@ -88,7 +89,13 @@ struct RabbitMQInstallations: Sendable {
         found.next = try await RabbitMQInstallation.find(home: upgraded, on: host.host)
       }
       return found
-    }.map { try $0.get() }
+    }
+    var problems = HostProblems()
+    for case (let host, .failure(let failure)) in zip(hosts.hosts, results) {
+      problems.add(failure, of: host.host.name)
+    }
+    try problems.check()
+    return try results.map { try $0.get() }
   }
 
   /// The directory of the chosen RabbitMQ; nil for the system package.

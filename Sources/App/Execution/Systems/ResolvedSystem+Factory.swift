@@ -1,3 +1,5 @@
+import Environment
+import Healing
 import Capabilities
 import EmbeddedCluster
 package import Harness
@@ -19,11 +21,25 @@ extension ResolvedSystem {
     if let refusal = capabilities.optionRefusals.first { throw CommandFailure(refusal) }
     if let lack = try await shortfall(for: plan.map { [$0] } ?? []) { throw lack }
     switch spec.broker {
-    case .rabbitmq: return try await rabbitMQ(options(for: plan))
-    case .embedded: return try await embedded(options(for: plan), for: plan)
+    case .rabbitmq: return markingDirectories(try await rabbitMQ(options(for: plan)))
+    case .embedded: return markingDirectories(try await embedded(options(for: plan), for: plan))
     case .attached: return try attached(for: plan)
     case .simulated:
       throw CommandFailure.usage("this command needs real nodes: use --system rabbitmq or embedded")
+    }
+  }
+
+  /// Lets a later run remove this one's directories from the hosts, unless they are to be kept.
+  private func markingDirectories(_ factory: @escaping SystemFactory) -> SystemFactory {
+    guard let hosts, !spec.keepsData, !spec.keepsRemoteFiles else { return factory }
+    return { request in
+      let system = try await factory(request)
+      let problems = await hosts.problems { (host) async throws(SystemFailure) in
+        try await DistantRuns(on: host.host, under: host.directory).createDisposable(request.token)
+      }
+      if !problems.isEmpty { _ = await system.stop() }
+      try problems.check()
+      return system
     }
   }
 

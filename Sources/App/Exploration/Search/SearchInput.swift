@@ -1,3 +1,4 @@
+import Hosts
 import Capabilities
 import Execution
 import Glibc
@@ -65,7 +66,7 @@ package struct SearchInput: Sendable {
   }
 
   private func workers(on spec: SystemSpec) throws -> Int {
-    let cores = max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))
+    let cores = LocalHost.processors
     if spec.traits.isVirtual { return jobs ?? min(64, cores) }
     let count = jobs ?? (spec.isExclusive ? 1 : min(8, cores / 2 + 1))
     try spec.checkWorkers(count)

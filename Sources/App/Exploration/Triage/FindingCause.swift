@@ -7,6 +7,8 @@ package struct FindingCause: Sendable {
   package let isDocumented: Bool
   /// The known bugs that explain all of it, the most specific first.
   package let bugs: [KnownBug]
+  /// The closest bug that does not explain all of it.
+  package let lead: KnownBug?
   /// The value of `shrink --finding` that selects it; nil if there is none.
   package let selector: String?
 
@@ -29,6 +31,7 @@ package struct FindingCause: Sendable {
       && run.documented.contains { $0.withoutCrashSite == bare }
     let isKnown = causes.allSatisfy { $0.known?.isComplete == true }
     bugs = isKnown ? causes.flatMap { $0.known?.bugs.prefix(1) ?? [] }.uniqued() : []
+    lead = isKnown ? nil : causes.lazy.compactMap { $0.known?.leads.first }.first
     let suspects = causes.isEmpty && hasUnexplainedLoss ? run.findings : causes
     selector = (suspects.first { $0.known?.isComplete != true } ?? suspects.first)?.selector
   }

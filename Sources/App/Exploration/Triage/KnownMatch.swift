@@ -8,6 +8,8 @@ struct KnownMatch: Hashable, Sendable {
   let bugs: [KnownBug]
   /// The part of the finding that none of them explains.
   private var unexplained: String?
+  /// The bugs that would fit if the order of events did not matter.
+  var leads: [KnownBug] = []
 
   init(_ finding: TrialFinding, version: String, holds: (KnownBug.Condition) -> Bool) {
     // A bad return value has no broker frame, so only the reason identifies it.
@@ -47,7 +49,10 @@ struct KnownMatch: Hashable, Sendable {
   }
 
   var text: String {
-    if bugs.isEmpty { return "Track record: no known match." }
+    if bugs.isEmpty {
+      let lead = leads.first.map { " It resembles \($0.reference), but not in its timing." }
+      return "Track record: no known match." + (lead ?? "")
+    }
     return "Track record: matches " + bugs.map(\.reference).joined(separator: "; or ")
       + (unexplained.map { ". \($0) has no known match." } ?? ".")
   }

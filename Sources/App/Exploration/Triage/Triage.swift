@@ -1,3 +1,4 @@
+import Environment
 import Features
 import Workloads
 import Harness
@@ -36,17 +37,43 @@ final class Triage {
     let names = plan.queues.map(\.name)
     let reports = run.timeline.unexplainedCrashEvents.compactMap { CrashReport($0, queues: names) }
     return Self.grouping(findings, by: reports).map { finding in
-      func match(_ queues: [String]) -> KnownMatch {
-        KnownMatch(finding, version: run.identity.systemVersion) {
-          holds($0, for: queues, crash: finding.crash)
-        }
-      }
+      func match(_ queues: [String]) -> KnownMatch { self.match(finding, in: queues) }
       var matched = finding
       matched.stalls = stalls(of: finding.queues)
       matched.known = match(finding.queues)
       matched.known?.exclude(queues: finding.queues.filter { match([$0]).bugs.isEmpty })
       return matched
     }
+  }
+
+  /// A bug matches only if its conditions precede the symptom; otherwise it is a lead.
+  private func match(_ finding: TrialFinding, in queues: [String]) -> KnownMatch {
+    let version = run.identity.systemVersion
+    let anyTime = KnownMatch(finding, version: version) {
+      holds($0, for: queues, crash: finding.crash, by: .never)
+    }
+    if anyTime.bugs.isEmpty { return anyTime }
+    let times = times(of: finding, in: queues)
+    var inTime = KnownMatch(finding, version: version) {
+      !times.hasLossWithoutFailure && holds($0, for: queues, crash: finding.crash, by: times.onset)
+    }
+    inTime.leads = anyTime.bugs
+    return inTime
+  }
+
+  private func times(of finding: TrialFinding, in names: [String]) -> SymptomTimes {
+    if finding.isOnlyCrash {
+      let all = plan.queues.map(\.name)
+      let first = run.timeline.brokerEvents.first {
+        finding.crash != nil
+          && CrashReport($0.event, queues: all)?.identity == finding.crash?.identity
+      }
+      return SymptomTimes(crashedAt: first?.at ?? .never)
+    }
+    let queues = (finding.symptom.isLoss ? fullyWitnessed : nil) ?? run.queues
+    return SymptomTimes(
+      of: finding.symptom, in: queues.filter { names.contains($0.description.name) },
+      under: run.timeline.effects)
   }
 
   /// A site may be a library function, so each further broker function behind it is a finding.
@@ -114,11 +141,11 @@ final class Triage {
     return (isComplete ? run.queues : fullyWitnessed).map { findings(of: $0).flatMap(\.witnesses) }
   }
 
-  private func holds(_ condition: KnownBug.Condition, for names: [String], crash: CrashReport?)
-    -> Bool
-  {
+  private func holds(
+    _ condition: KnownBug.Condition, for names: [String], crash: CrashReport?, by onset: Instant
+  ) -> Bool {
     let queues = plan.queues.filter { names.contains($0.name) }
-    let faults = run.faultCourses.filter { $0.began != nil }.compactMap {
+    let faults = run.faultCourses.filter { $0.began.map { $0 <= onset } ?? false }.compactMap {
       FaultKind(rawValue: $0.step.name)
     }
     switch condition {
@@ -127,6 +154,9 @@ final class Triage {
     case .partition: return faults.contains { $0.disconnectsPeers }
     case .secondPartition: return faults.count { $0.disconnectsPeers } > 1
     case .leaderChange:
+      if run.timeline.effects?.only([.leaderMoved]).occur(from: .always, to: onset) == false {
+        return false
+      }
       let leaders = run.timeline.brokerEvents.map(\.event).filter { $0.kind == .leader }
       return queues.contains { queue in
         Set(leaders.filter { $0.queue == queue.id }.compactMap(\.node)).count > 1

@@ -13,7 +13,10 @@ struct FindingCard {
   /// The card, with a sentence that links to `address`.
   func markup(address: String, evidence: [Markup] = []) -> Markup {
     let advice = FindingAdvice(group)
-    let kind = advice.kind.map { DashboardPage.badge($0, style: style) } ?? Markup()
+    let kind =
+      (finding.status == .notSeenAgain ? "Not seen again" : advice.kind).map {
+        DashboardPage.badge($0, style: style)
+      } ?? Markup()
     let link = Markup.tag("a", ["href": address], Markup(finding.sentence))
     var content = [Markup.tag("h3", [:], kind, link)]
     for other in group.findings.dropFirst() {

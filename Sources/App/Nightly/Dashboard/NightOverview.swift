@@ -23,7 +23,10 @@ struct NightOverview {
     let rest =
       cards.count > Self.maxUnfilteredCards
       ? [filter, findings, counts] : [findings, counts, filter]
-    return header(link: link) + Markup(joining: rest)
+    let blocks = summary.comparison.blocks + summary.setbacks.map { .note(.text($0)) }
+    let comparison =
+      isRunning ? Markup() : Markup.tag("div", ["class": "comparison"], blocks.markup())
+    return header(link: link) + comparison + Markup(joining: rest)
   }
 
   private func header(link: Markup) -> Markup {

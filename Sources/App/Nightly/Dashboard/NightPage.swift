@@ -157,14 +157,17 @@ struct NightPage {
       if run.purpose == .canary {
         lines.append("Canary " + DashboardPage.words(summary.canary.rawValue))
       }
-      for finding in outcome.findings {
+      for finding in outcome.findings where run.purpose != .canary {
         lines.append("\(finding.signature.text): \(finding.detail)")
       }
-      if let reason = outcome.inconclusive { lines.append("Inconclusive: " + reason) }
+      if let reason = outcome.inconclusive {
+        lines.append(
+          (outcome.scope?.isSpoiled == true ? "Could not run: " : "Inconclusive: ") + reason)
+      }
       if lines.isEmpty { lines.append("No findings on " + RunIdentity.systemText(outcome.system)) }
     }
     for (index, error) in record.errors.enumerated() {
-      lines.append("Attempt \(index + 1) failed: \(error)")
+      lines.append("Attempt \(index + 1) could not run: \(error)")
     }
     return lines
   }

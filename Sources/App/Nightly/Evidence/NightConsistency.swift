@@ -153,6 +153,9 @@ struct NightConsistency {
     let computed = tracker.add(night).json
     var keys = Self.summaryKeys.filter { stored[$0] != computed[$0] }
     if Self.findings(in: stored) != Self.findings(in: computed) { keys.append("findings") }
+    if let figures = stored["comparison"], figures != computed["comparison"] {
+      keys.append("comparison")
+    }
     if keys.isEmpty {
       add(.passed, "\(name): the result, cells, runs and findings follow from the records")
     } else {
@@ -218,6 +221,7 @@ extension RunOutcome {
     if (inconclusive == nil) != (other.inconclusive == nil) { names.append("inconclusive") }
     if held != other.held { names.append("held") }
     if figures != other.figures { names.append("figures") }
+    if scope != nil, scope != other.scope { names.append("scope") }
     if !changes.isEmpty, changes != other.changes { names.append("changes") }
     return names
   }

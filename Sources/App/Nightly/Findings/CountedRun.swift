@@ -18,6 +18,9 @@ struct CountedRun {
     }
   }
 
+  /// Whether an error or a host failure kept it from testing the broker.
+  var couldNotRun: Bool { progress == .failed || outcome?.scope?.isSpoiled == true }
+
   var outcome: RunOutcome? { progress == .finished ? record?.outcome : nil }
 }
 

@@ -27,6 +27,8 @@ package struct FindingTracker {
   }
 
   private var entries: [Key: Entry] = [:]
+  private var baselines: [[String]: NightComparison.Baseline] = [:]
+  private(set) var acceptances = AcceptanceHistory()
 
   /// The open findings after the last night added, in the order of its summary.
   package var open: [TrackedFinding] { Self.ordered(entries.values.map(\.finding)) }
@@ -34,6 +36,9 @@ package struct FindingTracker {
   /// Nights have to be added oldest first.
   package mutating func add(_ night: Night) -> NightSummary {
     let plan = night.plan
+    adoptFormerCells(of: plan)
+    let earlier = entries.values
+    acceptances.add(plan, after: Self.ordered(earlier.map(\.finding)))
     let runs = night.countedRuns
     let finished = runs.compactMap(\.record).filter {
       $0.state == .finished && $0.run.purpose != .canary
@@ -61,20 +66,27 @@ package struct FindingTracker {
       if entry.finding.isOpen { remaining[key] = entry }
     }
     entries = remaining
-    return NightSummary(of: night, runs: runs, findings: Self.ordered(findings))
+    var summary = NightSummary(of: night, runs: runs, findings: Self.ordered(findings))
+    summary.comparison = NightComparison(of: night, since: &baselines)
+    return summary
+  }
+
+  private mutating func adoptFormerCells(of plan: NightPlan) {
+    for cell in plan.cells where cell.stableID != nil {
+      for (key, var entry) in entries where cell.continues(entry.finding.cell) {
+        entry.finding.cell = cell
+        entry.finding.id = key.signature.findingID(in: cell.stableID ?? cell.id)
+        entries[key] = nil
+        entries[Key(cell: cell.id, signature: key.signature)] = entry
+      }
+    }
   }
 
   private static func entry(
     _ signature: FindingSignature, of cell: Cell, in plan: NightPlan
   ) -> Entry {
-    let parts: [String] =
-      [
-        cell.id.description, signature.queueType?.rawValue ?? "", signature.guarantee,
-        signature.crashSite ?? "",
-      ] + (signature.isControl ? ["control"] : [])
-    let bytes = [UInt8](parts.joined(separator: "\n").utf8)
     let finding = TrackedFinding(
-      id: String(SHA256Digest.of(bytes).description.prefix(8)), cell: cell, signature: signature,
+      id: signature.findingID(in: cell.stableID ?? cell.id), cell: cell, signature: signature,
       status: .new, detail: "", failures: 0, runs: 0, runsSinceLastSeen: 0, isSeenTonight: false,
       firstSeen: plan.id, sightings: [], acceptance: nil, expiredAcceptance: nil, isOpen: true)
     return Entry(finding: finding, lastPlanned: plan.started)
@@ -98,11 +110,17 @@ package struct FindingTracker {
     }
     // Summaries link to the last sighting, which should be one that fails the night, and is the
     // least explained: a documented loss in one run must not hide a new one in another.
-    seen = [FindingExplanation.Kind?.none, .documented, .knownBug, .new].flatMap { kind in
-      seen.filter { $0.record.outcome?.explanation(of: signature)?.kind == kind }
+    seen = [FindingExplanation.Kind?.none, .documented, .knownBug, .unexplained].flatMap { kind in
+      [false, true].flatMap { hasLead in
+        seen.filter {
+          let explanation = $0.record.outcome?.explanation(of: signature)
+          return explanation?.kind == kind && (explanation?.lead != nil) == hasLead
+        }
+      }
     }
     seen = seen.filter { $0.found.isExpected } + seen.filter { !$0.found.isExpected }
     let isNew = finding.failures == 0
+    let wasExplained = finding.explanation.map { $0.kind != .unexplained } ?? false
     finding.failures += seen.count
     finding.runs += seen.count + clean
     finding.isSeenTonight = !seen.isEmpty
@@ -112,7 +130,9 @@ package struct FindingTracker {
       finding.detail = last.found.detail
       finding.runsSinceLastSeen = 0
       finding.status = finding.failures == finding.runs ? .stillFailing : .intermittent
-      if isNew { finding.status = .new }
+      if isNew || wasExplained && finding.explanation?.kind == .unexplained {
+        finding.status = .new
+      }
       entry.isExpected = last.found.isExpected
     } else {
       finding.runsSinceLastSeen += clean
@@ -137,7 +157,7 @@ package struct FindingTracker {
 
   private static func accept(_ entry: inout Entry, by plan: NightPlan) {
     let finding = entry.finding
-    let matching = plan.accepted.filter { $0.matches(finding) }
+    let matching = plan.accepted.filter { $0.covers(finding) }
     var reason = matching.first { !$0.isExpired(in: plan) }?.reason
     if reason == nil, entry.isExpected { reason = "the run's expectation allows it" }
     entry.finding.acceptance = reason
@@ -154,7 +174,22 @@ package struct FindingTracker {
   }
 }
 
+extension FindingSignature {
+  fileprivate func findingID(in cell: CellID) -> String {
+    let parts =
+      [cell.description, queueType?.rawValue ?? "", guarantee, crashSite ?? ""]
+      + (isControl ? ["control"] : [])
+    return String(
+      SHA256Digest.of([UInt8](parts.joined(separator: "\n").utf8)).description.prefix(8))
+  }
+}
+
 extension TrackedFinding {
+  /// Its ID, and those that earlier releases printed for it.
+  var allIDs: [String] {
+    [id] + [cell.id, cell.firstID].compactMap { $0.map(signature.findingID) }
+  }
+
   /// The clean runs that close the finding. One that showed in k of n runs survives 3n/k further
   /// runs unseen with a probability below 5 %.
   var runsToClose: Int {

@@ -1,3 +1,4 @@
+import Environment
 import Program
 import Harness
 import Judging
@@ -59,13 +60,18 @@ extension NightSummary {
       let share = "\(Readable.count(missing)) of \(Readable.counted(runs.count, "planned run"))"
       gaps.append(sentence("\(share) did not run", status.phase == .ended ? status.reason : nil))
     }
-    let failed = runs.filter { $0.progress == .failed }
-    if let first = failed.first {
-      let text = failed.count == 1 ? "failed with an error" : "failed with errors, such as"
-      let reason = example(first, first.record?.errors.last)
-      gaps.append(sentence("\(Readable.counted(failed.count, "run")) \(text)", reason))
+    let causes = runs.filter(\.couldNotRun).map {
+      $0.outcome?.inconclusive ?? $0.record?.errors.last ?? "no reason was recorded"
+    }.grouped(by: \.self)
+    gaps += causes.prefix(3).map { same in
+      sentence(
+        "\(Readable.counted(same.count, "run")) could not run", same[0].replacing("\n", with: "; "))
     }
-    let undecided = runs.filter { $0.isInconclusive }
+    if causes.count > 3 {
+      gaps.append(
+        "\(Readable.counted(causes.dropFirst(3).joined().count, "more run")) could not run.")
+    }
+    let undecided = runs.filter { $0.isInconclusive && !$0.couldNotRun }
     if let first = undecided.first {
       let text = undecided.count == 1 ? "was inconclusive" : "were inconclusive, such as"
       let reason = example(first, first.outcome?.inconclusive)

@@ -21,12 +21,18 @@ extension RunOutcome {
     var explained = self
     explained.explanations = findings.map { finding in
       var explanation = FindingExplanation(
-        signature: finding.signature, kind: .new,
+        signature: finding.signature, kind: .unexplained,
         sentence: RunSummary.sentence(about: finding, in: result))
       if finding.signature.isControl { return explanation }
       let cause = FindingCause(of: finding.signature, in: triaged)
-      explanation.kind = cause.isDocumented ? .documented : cause.bugs.isEmpty ? .new : .knownBug
+      explanation.kind =
+        cause.isDocumented ? .documented : cause.bugs.isEmpty ? .unexplained : .knownBug
       explanation.bugs = cause.bugs.map { "\($0.reference): \($0.title)" }
+      if explanation.kind == .unexplained {
+        explanation.lead =
+          cause.lead.map { "It resembles \($0.reference), which does not explain all of it." }
+          ?? run.nearDocumentedLoss(finding.signature)
+      }
       if isSelfContained {
         explanation.selector = cause.selector
         explanation.fixedVersion = Self.version(without: cause.bugs, for: run)

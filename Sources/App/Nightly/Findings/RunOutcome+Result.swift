@@ -17,6 +17,18 @@ extension RunOutcome {
     changes = run.recordedChanges ?? []
     rules = result.rules
     isOverloaded = run.overload != nil
+    let isSpoiled = result.hostFailure != nil
+    let answers = run.queueTypes.map { type in
+      let linearizable = LinearizabilityAnswer(type)
+      let isProven = type.queues.contains { $0.violates(.atLeastOnce) }
+      return Scope.Answers(
+        queueType: type.kind, knowsLosses: isSpoiled ? isProven : run.knowsLosses(of: type.kind),
+        linearizable: linearizable == .yes && !run.doubts.isEmpty ? .unknown : linearizable)
+    }
+    scope = Scope(
+      hosts: run.isAttached ? ["an attached cluster"] : run.hosts,
+      faults: run.faultCourses.filter { $0.isProved && !$0.step.isUndo }.map(\.step.name),
+      answers: answers, isSpoiled: isSpoiled)
   }
 }
 

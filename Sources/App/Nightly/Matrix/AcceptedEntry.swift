@@ -9,7 +9,7 @@ import YAMLDocuments
 /// Reads an entry of a nightly file's `accepted` list.
 struct AcceptedEntry {
   /// Any other key is an option of the cell.
-  static let keys = ["queue-type", "guarantee", "crash", "finding", "reason", "expires"]
+  static let keys = ["queue-type", "guarantee", "crash", "finding", "cause", "reason", "expires"]
   static let guarantees =
     Guarantee.allCases.map(\.rawValue) + [FindingSignature.expectation]
     + ApplicationFinding.Kind.failingPrograms.map(\.signature)
@@ -34,6 +34,9 @@ struct AcceptedEntry {
         let names = QueueKind.writtenNames.map { $0.name }
         finding.queueType = QueueKind(written: try Self.choice(text, among: names, reader))
       case "guarantee": finding.guarantee = try Self.choice(text, among: Self.guarantees, reader)
+      case "cause":
+        let names = AcceptedFinding.Cause.allCases.map(\.rawValue)
+        finding.cause = AcceptedFinding.Cause(rawValue: try Self.choice(text, among: names, reader))
       case "crash": finding.crash = text
       case "finding":
         guard text.utf8.count == 8, text.allSatisfy({ $0.isASCII && $0.isHexDigit }) else {
@@ -59,7 +62,9 @@ struct AcceptedEntry {
       return "missing required key \"reason\": say why the finding is accepted"
     }
     let named = [finding.guarantee, finding.crash, finding.finding].contains { $0 != nil }
-    if named || finding.queueType != nil || !options.isEmpty { return nil }
+    if named || finding.queueType != nil || !options.isEmpty || finding.cause ?? .any != .any {
+      return nil
+    }
     return "the entry would accept every finding; add queue-type, guarantee, crash, finding or an "
       + "option such as scenario"
   }

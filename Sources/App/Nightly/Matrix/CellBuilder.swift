@@ -26,6 +26,7 @@ struct CellBuilder {
   private let notices: Notices
   /// Looking for a RabbitMQ or a tool starts processes, so each is looked for once.
   private var systems: [SystemSpec: ResolvedSystem] = [:]
+  private var stableIDs: Set<CellID> = []
   private var shortfalls: [Needs: CommandFailure?] = [:]
 
   init(seeds: NightlyFile.Seeds?, isDryRun: Bool, notices: Notices) {
@@ -65,7 +66,7 @@ struct CellBuilder {
     return cells
   }
 
-  private func cell(
+  private mutating func cell(
     of template: RunTemplate, settings: [Cell.Setting], prefix: String, words: [String]
   ) throws -> RunnableCell {
     let makeJob: @Sendable (UInt64) throws -> RunRequest = { seed in
@@ -78,8 +79,16 @@ struct CellBuilder {
     if !settings.contains(where: { $0.name == "scenario" }) {
       settings.append(Cell.Setting("scenario", template.options.scenario.name))
     }
-    let id = CellID(of: jobs[0].spec, settings: settings, expectation: jobs[0].expectation?.text)
-    return RunnableCell(Cell(id: id, label: "", settings: settings), job: makeJob)
+    func id(_ hosts: CellID.Hosts) -> CellID {
+      CellID(
+        of: jobs[0].spec, settings: settings, expectation: jobs[0].expectation?.text, hosts: hosts)
+    }
+    var cell = Cell(id: id(.inFull), label: "", settings: settings)
+    if jobs[0].spec.system.hosts != nil {
+      let anonymous = id(.anonymous)
+      cell.stableID = stableIDs.insert(anonymous).inserted ? anonymous : id(.asWritten)
+    }
+    return RunnableCell(cell, job: makeJob)
   }
 
   private mutating func resolve(_ input: SystemInput) async throws -> ResolvedSystem {

@@ -1,3 +1,4 @@
+import RemoteHosts
 import Capabilities
 package import Planning
 import CanonicalJSON
@@ -13,15 +14,32 @@ extension CellID {
     "identities", "ssh_config", "accept_new_host_keys", "directory",
   ]
 
+  /// How the remote hosts of a cell count for its ID.
+  package enum Hosts {
+    /// Only by their number, so that one can be renamed or replaced.
+    case anonymous
+    /// Also as the file names them, because an earlier cell differs in nothing else.
+    case asWritten
+    /// With their names and addresses.
+    case inFull
+  }
+
   /// The ID of the cell whose `settings` gave this spec. `expectation` is the text of the
   /// expectation that its runs are judged by; it counts only if the cell has `expect`.
-  package init(of spec: RunSpec, settings: [Cell.Setting], expectation: String? = nil) {
+  package init(
+    of spec: RunSpec, settings: [Cell.Setting], expectation: String? = nil,
+    hosts: Hosts = .inFull
+  ) {
     func written(_ name: String) -> String? { settings.first { $0.name == name }?.value }
     var distinctions: [String] = spec.system.addresses.map { "vhost " + $0.credentials.virtualHost }
     if let expect = written("expect") {
       distinctions.append("expect " + (expectation ?? expect.lowercased()))
     }
     var normal = spec
+    if hosts != .inFull, let inventory = normal.system.hosts.take()?.inventory {
+      distinctions.append("hosts \(inventory.hosts.count)")
+      if hosts == .asWritten { distinctions += settings.filter(\.namesHosts).map(\.value) }
+    }
     // As the file writes them, so that the ID survives moving the file with these directories.
     normal.system.home = written("rabbitmq-home")
     normal.system.upgradeTo = written("upgrade-to")

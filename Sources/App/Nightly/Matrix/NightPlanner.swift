@@ -40,10 +40,11 @@ package struct NightPlanner: Sendable {
     let fresh = seeds.enumerated().flatMap { Self.runs(of: cells, seed: $1, round: $0) }
     let freshByKey = Dictionary(fresh.map { ($0.key, $0) }) { first, _ in first }
     var runs = [PlannedRun(cell: canary, seed: Canary.seed, purpose: .canary)]
-    let planned = Set(cells.map(\.id))
     for finding in open where finding.isOpen && finding.acceptance == nil {
-      guard planned.contains(finding.cell.id), let last = finding.sightings.last else { continue }
-      let retest = PlannedRun(cell: finding.cell.id, seed: last.record.run.seed, purpose: .retest)
+      guard let cell = cells.first(where: { $0.continues(finding.cell) }),
+        let last = finding.sightings.last
+      else { continue }
+      let retest = PlannedRun(cell: cell.id, seed: last.record.run.seed, purpose: .retest)
       // A run of a round moves ahead unchanged, so that its shard does not depend on history.
       runs.append(freshByKey[retest.key] ?? retest)
     }

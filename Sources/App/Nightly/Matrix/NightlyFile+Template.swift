@@ -1,11 +1,12 @@
 extension NightlyFile {
   /// What `stoat nightly --init` prints.
   package static let template = """
+    # Compares mirrored with quorum queues under kills and partitions.
     # Check this file: stoat nightly FILE --dry-run
     # Run it:          stoat nightly FILE --store DIR
     # Paths are relative to this file.
 
-    # Start no new runs after this duration (default: no limit).
+    # Start no new runs, and wait for no host, after this duration (default: no limit).
     budget: 1h
 
     # The number of fresh seeds per cell, or fixed seeds such as 1..3 or [1, 5].
@@ -15,25 +16,23 @@ extension NightlyFile {
     # The number of clusters that run side by side (default: 1).
     jobs: 1
 
-    # Options of stoat compare that all cells share, without their dashes.
+    # Options of stoat compare that all cells share, without their dashes. Each run has classic,
+    # mirrored and quorum queues; RabbitMQ 4 has no mirrored ones.
     options:
-      queue-types: quorum
+      nodes: 3
+      # hosts: hosts.yaml                # start the nodes over SSH; see stoat doctor --init-hosts
+      # queue-types: quorum              # needed if only the hosts have RabbitMQ 4
 
     # Each combination of values is a cell. Any option of stoat compare can be an axis.
     matrix:
       # Names from stoat scenarios, YAML files, or all for each library scenario that can run.
-      scenario: [kill-leader, pause-leader]
-      nodes: [3, 5]
+      # split-brain partitions the leader, and also tests linearizability.
+      scenario: [kill-leader, split-brain]
       # rabbitmq: [3.13.7, 4.3.6]        # from stoat rabbitmq list (default: the system's)
       # resend: [true, false]            # flags take true or false
       # set: {prefetch: [1, 100]}        # workload parameters
       # net-tick: [null, 20s]            # null leaves an option out
-
-      # include and exclude work as in GitHub Actions.
-      exclude:
-        - {scenario: pause-leader, nodes: 5}
-      include:
-        - {scenario: restart-leader, nodes: 3}
+      # include: [{scenario: kill-all}]  # include and exclude work as in GitHub Actions
 
     # A search with stoat explore before the matrix. Its corpus stays in the store.
     # explore: {budget: 2h, options: {queue-types: quorum}}
@@ -41,13 +40,12 @@ extension NightlyFile {
     # One or more rehearsals of a migration before the matrix, with the options of stoat rehearse.
     # rehearse: {definitions: definitions.json, target-version: 4.2.5}
 
-    # Known findings, which are reported but do not fail the night. An entry has a reason, and any
-    # of queue-type, guarantee, crash, finding (its ID) and options of the cell, such as scenario.
+    # Findings that are reported but do not fail the night. An entry has a reason, and any of cause,
+    # queue-type, guarantee, crash, finding (its ID), expires and options such as scenario.
     accepted:
-    # - queue-type: mirrored
-    #   guarantee: at-least-once
-    #   reason: Mirrored queues lose messages in a partition; we are migrating.
-    #   expires: 2030-01-01
+      - queue-type: mirrored
+        cause: documented                # a loss without a documented cause still fails
+        reason: RabbitMQ documents that mirrored queues lose messages in a partition.
 
     # Older nights keep only the run directories of open findings (default: keep everything).
     keep-nights: 14
@@ -61,7 +59,8 @@ extension NightlyFile {
   package static func template(forRabbitMQ version: String?) -> String {
     let option =
       version.map { "rabbitmq: \($0)" }
-      ?? "system: embedded  # a model of RabbitMQ; to test RabbitMQ, see stoat rabbitmq install"
+      ?? "system: embedded  # a model of RabbitMQ; to test RabbitMQ, see stoat rabbitmq install\n"
+      + "  queue-types: mirrored,quorum"
     return template.replacing("\noptions:\n", with: "\noptions:\n  \(option)\n")
   }
 }

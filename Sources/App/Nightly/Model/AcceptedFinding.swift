@@ -2,6 +2,21 @@ package import Operations
 
 /// An entry of a nightly file's `accepted` list. Every field that is set has to match.
 package struct AcceptedFinding: Hashable, Sendable {
+  /// The causes that an entry covers.
+  package enum Cause: String, CaseIterable, Sendable {
+    case documented
+    case knownBug = "known-bug"
+    case any
+  }
+
+  /// The findings that an entry without a `cause` was written for, as far as its store shows.
+  package struct Origin: Hashable, Sendable {
+    /// Whether one was a documented loss or a known bug.
+    var hasExplained = false
+    /// The IDs of the others.
+    var unexplained: [String] = []
+  }
+
   package var queueType: QueueKind?
   /// A guarantee's name, or `FindingSignature.expectation`.
   package var guarantee: String?
@@ -14,4 +29,7 @@ package struct AcceptedFinding: Hashable, Sendable {
   package var reason: String
   /// The last day on which the entry applies, as `yyyy-mm-dd` in UTC.
   package var expires: String?
+  package var cause: Cause?
+  /// Nil in the nights of earlier releases, whose entries covered every cause.
+  package var origin: Origin?
 }

@@ -11,6 +11,8 @@ package struct Cell: Hashable, Sendable {
       self.name = name
       self.value = value
     }
+
+    var namesHosts: Bool { name == "hosts" || name == "host" }
   }
 
   package var id: CellID
@@ -18,6 +20,18 @@ package struct Cell: Hashable, Sendable {
   package var label: String
   /// The cell's options, in the order of the file.
   package var settings: [Setting]
+  /// With remote hosts: an ID that does not depend on them, from which its findings take theirs.
+  package var stableID: CellID?
+  /// The ID with which its store first saw it, from which releases up to 0.4.0 derived those.
+  package var firstID: CellID?
+
+  /// Whether it is an earlier night's cell, perhaps on other hosts.
+  func continues(_ earlier: Cell) -> Bool {
+    guard let stableID, let other = earlier.stableID else {
+      return [id, firstID].contains(earlier.id)
+    }
+    return stableID == other
+  }
 
   package init(id: CellID, label: String, settings: [Setting]) {
     self.id = id

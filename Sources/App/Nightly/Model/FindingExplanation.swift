@@ -6,7 +6,7 @@ package struct FindingExplanation: Hashable, Sendable {
   package enum Kind: String, CaseIterable, Sendable {
     case documented
     case knownBug = "known-bug"
-    case new
+    case unexplained = "new"
   }
 
   package var signature: FindingSignature
@@ -19,4 +19,6 @@ package struct FindingExplanation: Hashable, Sendable {
   package var fixedVersion: String?
   /// The value of `shrink --finding`; nil if `shrink` needs more than the run's directory.
   package var selector: String?
+  /// For an unexplained finding: the documented loss or known bug that it resembles.
+  package var lead: String?
 }

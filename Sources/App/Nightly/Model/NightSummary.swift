@@ -96,4 +96,5 @@ package struct NightSummary: Hashable, Sendable {
   package var gaps: [String]
   /// Problems of the store, such as a damaged earlier night. They do not affect the exit code.
   package var warnings: [String] = []
+  package var comparison = NightComparison()
 }

@@ -1,3 +1,4 @@
+import Report
 package import Harness
 package import Judging
 package import Operations
@@ -54,6 +55,24 @@ package struct RunOutcome: Hashable, Sendable {
     }
   }
 
+  /// What the run tested, and where.
+  package struct Scope: Hashable, Sendable {
+    /// What the run can tell about a queue type.
+    struct Answers: Hashable, Sendable {
+      var queueType: QueueKind
+      var knowsLosses: Bool
+      var linearizable: LinearizabilityAnswer
+    }
+
+    /// Empty if the nodes ran on the controller's machine.
+    var hosts: [String]
+    /// The name of each verified fault.
+    var faults: [String]
+    var answers: [Answers]
+    /// Whether a host failed; `inconclusive` says how.
+    var isSpoiled = false
+  }
+
   package var verdict: Verdict
   /// Broker and version, such as `RabbitMQ 3.13.7`.
   package var system: String
@@ -75,6 +94,8 @@ package struct RunOutcome: Hashable, Sendable {
   package var explanations: [FindingExplanation] = []
   /// Whether its machine was, which makes the times among its `figures` too long.
   package var isOverloaded = false
+  /// Nil in the records of releases up to 0.4.0.
+  package var scope: Scope?
 
   package init(verdict: Verdict, system: String, reproduce: String) {
     self.verdict = verdict

@@ -13,11 +13,15 @@ struct AttemptFailure: Sendable {
   let isFatal: Bool
   /// Whether the run's files are incomplete.
   let isDamage: Bool
+  /// Nil unless a remote host is the cause.
+  let hostFailure: HostFailure.Moment?
 
   /// `system` is nil if the job could not be made.
   init(_ error: any Error, on system: SystemSpec?) {
     // The record names the directory, which may be moved or removed.
-    let failure = CommandFailure((error as? ClusterRunFailure)?.cause ?? error)
+    let cause = (error as? ClusterRunFailure)?.cause ?? error
+    let failure = CommandFailure(cause)
+    hostFailure = (cause as? HostFailure)?.moment
     let isRemote = system?.hosts != nil || system?.traits.startsNodes == false
     let isUnreachable = failure.status == ExitStatus.unavailable && isRemote
     message = failure.message
@@ -28,6 +32,7 @@ struct AttemptFailure: Sendable {
 
   /// Errors of brokers and helper programs reach the runner only as text.
   var namesFullDisk: Bool {
+    if hostFailure != nil { return false }
     let texts = [String(cString: strerror(ENOSPC)), String(cString: strerror(EDQUOT))]
     return (texts + ["enospc", "edquot"]).contains { message.contains($0) }
   }

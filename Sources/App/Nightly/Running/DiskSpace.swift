@@ -8,15 +8,6 @@ enum DiskSpace {
   static let fullDisk = "the disk is full; free at least \(minimum >> 20) MiB"
   private static let reserveBytes = 4 << 20
 
-  /// The bytes available to this user; nil if the file system does not say.
-  static func free(at path: String) -> Int? {
-    var facts = statvfs()
-    guard statvfs(path, &facts) == 0, facts.f_blocks > 0 else { return nil }
-    let blocks = Int(clamping: facts.f_bavail)
-    let (bytes, overflow) = blocks.multipliedReportingOverflow(by: Int(clamping: facts.f_frsize))
-    return overflow ? Int.max : bytes
-  }
-
   /// Sets space aside for the status and the summary. A night can run without it.
   static func reserve(in directory: String) {
     let descriptor = open(reserveFile(in: directory), O_WRONLY | O_CREAT | O_CLOEXEC, 0o644)

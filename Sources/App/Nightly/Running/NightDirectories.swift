@@ -12,11 +12,12 @@ struct NightDirectories: Sendable {
   /// Heals what has no results: clusters and unfinished runs. A cluster loses its databases, and a
   /// directory that is not in `keeping` is removed, unless its undo journal is still needed. With
   /// nil, all are kept. Returns what could not be undone.
-  func sweep(keeping: Set<String>?) async -> [String] {
+  /// A running night cleans its hosts when it takes their locks, so only `onHosts` reaches them.
+  func sweep(keeping: Set<String>?, onHosts: Bool = false) async -> [String] {
     var left: [String] = []
     for name in Paths.readableEntries(of: path) ?? [] where Self.isOwn(name) {
       if Paths.isFile(directory(name).results) { continue }
-      left += await heal(name, removing: keeping?.contains(name) == false)
+      left += await heal(name, removing: keeping?.contains(name) == false, onHosts: onHosts)
     }
     return left
   }
@@ -33,9 +34,9 @@ struct NightDirectories: Sendable {
 
   func directory(_ name: String) -> RunDirectory { RunDirectory(existing: "\(path)/\(name)") }
 
-  private func heal(_ name: String, removing: Bool) async -> [String] {
+  private func heal(_ name: String, removing: Bool, onHosts: Bool = false) async -> [String] {
     let directory = directory(name)
-    var left = await AbandonedRun.heal(directory.path)
+    var left = await AbandonedRun.heal(directory.path, onHosts: onHosts)
     // The clusters of a rehearsal have directories of their own inside it.
     for inner in Paths.readableEntries(of: directory.path) ?? [] where Self.isOwn(inner) {
       left += await AbandonedRun.heal("\(directory.path)/\(inner)")

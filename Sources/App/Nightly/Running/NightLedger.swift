@@ -7,6 +7,8 @@ struct NightLedger: Sendable {
   static let spentBudget = "the time budget was spent"
   /// A cell is given up after this many failed runs in a row.
   private static let mostFailures = 3
+  /// How long a night without a budget waits for a host.
+  private static let hostPatience = Duration.seconds(15 * 60)
 
   private let store: NightStore
   private var plan: NightPlan
@@ -22,6 +24,10 @@ struct NightLedger: Sendable {
   /// When each worker began its run.
   private var starts: [Duration]
   private var failures: [CellID: Int] = [:]
+  /// Since when the hosts of a cell have been missing.
+  private var waiting: [CellID: Duration] = [:]
+  /// By key: how often a run was repeated after it had started.
+  var retries: [String: Int] = [:]
   /// Why planned runs do not start.
   private var reasons: [String] = []
   private var addsRounds: Bool
@@ -117,14 +123,35 @@ struct NightLedger: Sendable {
     }
   }
 
+  /// Frees the worker, and keeps the run for when its hosts are back. False if the time is up.
+  mutating func postpone(_ run: PlannedRun, on worker: Int, at now: Duration) -> Bool {
+    let cells = schedule.cells(sharingHostsWith: run)
+    for cell in cells { waiting[cell] = waiting[cell] ?? now }
+    let waited = now - waiting[run.cell, default: now]
+    guard plan.budget != nil || waited < Self.hostPatience else { return false }
+    schedule.finish(on: worker, hasCluster: false)
+    schedule.postpone(run)
+    return true
+  }
+
+  /// Whether an outcome of this run would fail the night.
+  func isFailing(_ judged: JudgedRun, of run: PlannedRun) -> Bool {
+    var record = RunRecord(run: run, state: .started, started: 0)
+    record.finish(judged, duration: .zero)
+    var tracker = FindingTracker()
+    return tracker.add(Night(plan: plan, records: [record])).findings.contains(where: \.failsNight)
+  }
+
   /// Frees the worker. After a fatal error, no other seed of the run's cell starts.
   mutating func end(_ run: PlannedRun, on worker: Int, hasCluster: Bool, isFatal: Bool) {
     schedule.finish(on: worker, hasCluster: hasCluster)
+    schedule.resumePostponed()
     guard let record = records[run.key], record.state != .started else { return }
     done += 1
     if record.state == .finished {
       estimates[run.cell] = record.duration
       failures[run.cell] = nil
+      for cell in schedule.cells(sharingHostsWith: run) { waiting[cell] = nil }
       return
     }
     failures[run.cell, default: 0] += 1

@@ -1,3 +1,4 @@
+import Hosts
 import Execution
 import Environment
 
@@ -18,7 +19,7 @@ struct NightMachine: Sendable {
     return NightMachine(
       // A report that could not be written is among the result's warnings.
       run: { try await JudgedRun($1.run($0, onDirectory: $2).result, of: $0) },
-      now: { clock.now() - Instant.zero }, freeBytes: { DiskSpace.free(at: $0) },
+      now: { clock.now() - Instant.zero }, freeBytes: { LocalHost().freeBytes(at: $0) },
       retryPause: .seconds(3))
   }
 }

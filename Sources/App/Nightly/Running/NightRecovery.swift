@@ -1,3 +1,4 @@
+import Harness
 import Evidence
 import Program
 import RunFiles
@@ -10,7 +11,8 @@ package enum NightRecovery {
   /// what could not be undone.
   package static func recover(_ night: NightID, in store: NightStore) async throws -> [String] {
     DiskSpace.release(in: store.directory(of: night))
-    let left = await NightDirectories(path: store.runsDirectory(of: night)).sweep(keeping: nil)
+    let left = await NightDirectories(path: store.runsDirectory(of: night)).sweep(
+      keeping: nil, onHosts: true)
     try markInterrupted(night, in: store)
     return left
   }
@@ -53,7 +55,8 @@ package enum NightRecovery {
     var record = record
     guard let result = try? StoredResults.read(in: directories.directory(name)),
       let job = try? cells[record.run.cell]?.job(record.run.seed),
-      let judged = try? JudgedRun(result, of: job)
+      let judged = try? JudgedRun(result, of: job),
+      result.hostFailure == nil || result.verdict == .invalid
     else {
       directories.dropResults(of: name)
       record.directory = nil

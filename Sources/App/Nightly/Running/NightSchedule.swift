@@ -17,6 +17,8 @@ struct NightSchedule: Sendable {
 
   /// In order of priority.
   private(set) var pending: [PlannedRun]
+  /// The runs that wait for their hosts, while others go first.
+  private var postponed: [PlannedRun] = []
   /// By worker.
   private(set) var active: [PlannedRun?]
   /// By worker: the cluster that it has or is booting.
@@ -67,6 +69,24 @@ struct NightSchedule: Sendable {
     if !hasCluster { clusters[worker] = nil }
   }
 
+  /// Sets a run aside, with the pending ones that need its hosts.
+  mutating func postpone(_ run: PlannedRun) {
+    let blocked = Set(cells(sharingHostsWith: run))
+    postponed += [run] + pending.filter { blocked.contains($0.cell) }
+    pending.removeAll { blocked.contains($0.cell) }
+    if pending.isEmpty { resumePostponed() }
+  }
+
+  mutating func resumePostponed() {
+    if postponed.isEmpty { return }
+    pending = (exchange(&postponed, with: []) + pending).sorted { rank(of: $0) < rank(of: $1) }
+  }
+
+  func cells(sharingHostsWith run: PlannedRun) -> [CellID] {
+    let own = resources(of: run)
+    return [run.cell] + needs.filter { !own.isEmpty && $0.value.resources == own }.keys
+  }
+
   /// Starts no further run of the cell.
   mutating func drop(_ cell: CellID) {
     dropped.insert(cell)
@@ -75,6 +95,7 @@ struct NightSchedule: Sendable {
 
   /// Starts no further run, except the canary. Returns whether that left any out.
   mutating func dropAllButCanary() -> Bool {
+    resumePostponed()
     let before = pending.count
     pending.removeAll { $0.purpose != .canary }
     return pending.count < before

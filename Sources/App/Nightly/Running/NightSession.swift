@@ -10,6 +10,14 @@ import Locks
 
 /// The runs of one process, from the start or resumption of a night to its final status.
 final class NightSession: Sendable {
+  /// What became of the attempts at a run.
+  private enum Ending {
+    case done
+    /// Other seeds of its cell would fail too.
+    case fatal
+    case missingHost
+  }
+
   private static let mostRetries = 2
   private static let statusInterval = Duration.seconds(3)
   private static let idleInterval = Duration.milliseconds(200)
@@ -37,7 +45,7 @@ final class NightSession: Sendable {
     self.machine = machine
     self.observe = observe
     origin = machine.now()
-    pool = RunPool(size: jobs, runsDirectory: path, reuse: .whileHealthy) {
+    pool = RunPool(size: jobs, runsDirectory: path, reuse: .whileHealthy, holdsHosts: true) {
       if case .warning(let text) = $0 { observe(.warning(text)) }
     }
     let state = NightLedger(
@@ -105,7 +113,9 @@ final class NightSession: Sendable {
         return nil
       }
       return {
-        let isFatal = await self.make(run, on: worker)
+        let ending = await self.make(run, on: worker)
+        if ending == .missingHost, await self.postpone(run, on: index) { return }
+        let isFatal = ending != .done
         if !self.ledger.withLock({ $0.hasPendingRuns }) { await worker.releaseCluster() }
         let hasCluster = await worker.hasCluster()
         self.ledger.withLock { $0.end(run, on: index, hasCluster: hasCluster, isFatal: isFatal) }
@@ -116,16 +126,31 @@ final class NightSession: Sendable {
     if let failure = RunPool.halt { halt(because: failure.message) }
   }
 
-  /// Attempts a run until it has a verdict or has failed. Returns whether its error is fatal.
-  private func make(_ run: PlannedRun, on worker: RunWorker) async -> Bool {
+  /// The pause is random, so that two nights do not keep taking a part of the same hosts.
+  private func postpone(_ run: PlannedRun, on worker: Int) async -> Bool {
+    try? await Task.sleep(for: machine.retryPause * Double.random(in: 1...3))
+    let time = now
+    return ledger.withLock { $0.postpone(run, on: worker, at: time) }
+  }
+
+  private func mayRetry(_ run: PlannedRun) -> Bool {
+    let time = now
+    return RunPool.halt == nil
+      && ledger.withLock { ledger in
+        ledger.retries[run.key, default: 0] < Self.mostRetries
+          && (run.purpose == .canary || !ledger.isOverBudget(at: time))
+      }
+  }
+
+  /// Attempts a run until it has a verdict, has failed, or has to wait for a host.
+  private func make(_ run: PlannedRun, on worker: RunWorker) async -> Ending {
     guard let runnable = cells[run.cell] else { preconditionFailure("the runner checks the cells") }
-    var retries = 0
     while !isInterrupted, !isHalted {
       if isDiskLow {
         halt(because: DiskSpace.fullDisk)
         break
       }
-      guard let failure = await attempt(run, of: runnable, on: worker) else { return false }
+      guard let failure = await attempt(run, of: runnable, on: worker) else { return .done }
       let isFull = failure.namesFullDisk || isDiskLow
       if isFull || failure.isDamage { await discardDirectory(of: run) }
       if isFull {
@@ -133,23 +158,34 @@ final class NightSession: Sendable {
         break
       }
       let message = failure.message.replacing(directory + "/", with: "")
-      let time = now
-      let hasTime = run.purpose == .canary || !ledger.withLock { $0.isOverBudget(at: time) }
-      let isRetried =
-        failure.isTransient && retries < Self.mostRetries && hasTime && RunPool.halt == nil
+      if failure.hostFailure == .beforeRun {
+        noteMissingHost(of: run, in: runnable.cell, message)
+        return .missingHost
+      }
+      let isRetried = failure.isTransient && mayRetry(run)
       let record = update(run) { record in
         record.errors.append(message)
         if !isRetried { record.state = .failed }
       }
       guard isRetried else {
         observe(.ended(record, runnable.cell))
-        return failure.isFatal
+        return failure.isFatal ? .fatal : .done
       }
-      retries += 1
+      ledger.withLock { $0.retries[run.key, default: 0] += 1 }
       observe(.retrying(run, runnable.cell, error: message))
       try? await Task.sleep(for: machine.retryPause)
     }
-    return false
+    return .done
+  }
+
+  /// The run counts as failed until a later attempt starts. Each cause is recorded once.
+  private func noteMissingHost(of run: PlannedRun, in cell: Cell, _ message: String) {
+    let isKnown = ledger.withLock { $0.records[run.key]?.errors.contains(message) == true }
+    update(run) { record in
+      record.state = .failed
+      record.errors = record.errors.filter { $0 != message } + [message]
+    }
+    if !isKnown { observe(.retrying(run, cell, error: message)) }
   }
 
   /// Nil if the run finished, or was interrupted.
@@ -169,6 +205,13 @@ final class NightSession: Sendable {
       }
       if judged.outcome.verdict != .valid, isDiskLow {
         throw DamagedRun(description: "a run ended with too little space to trust its verdict")
+      }
+      // What a spoiled run has proved must not be lost in a repetition that may pass.
+      if judged.outcome.scope?.isSpoiled == true, mayRetry(run),
+        !ledger.withLock({ $0.isFailing(judged, of: run) })
+      {
+        await discardDirectory(of: run)
+        throw HostFailure(.duringRun, judged.outcome.inconclusive ?? "")
       }
       let duration = now - began
       observe(.ended(update(run) { $0.finish(judged, duration: duration) }, runnable.cell))

@@ -5,7 +5,7 @@ import Program
 package struct NightChoice: Sendable {
   /// Which night the command line asks for.
   package enum Request: Hashable, Sendable {
-    /// The newest night if it can be resumed, otherwise a new one.
+    /// The newest night if it is recent and unfinished, otherwise a new one.
     case automatic
     case new
     case named(NightID)
@@ -36,7 +36,7 @@ package struct NightChoice: Sendable {
     if case .named(let name) = request {
       id = name
     } else if request == .automatic, let newest, newest.status.phase != .ended,
-      newest.mismatch(digest: planner.digest, shard: shard) == nil
+      newest.isRecent(at: now), newest.mismatch(digest: planner.digest, shard: shard) == nil
     {
       id = newest.plan.id
     } else if let store, shard == nil {
@@ -62,13 +62,13 @@ package struct NightChoice: Sendable {
     started = max(now, (newest?.plan.started ?? 0) + 1)
   }
 
-  /// The plan to store. A resumed night keeps its runs and takes the file's other settings; only a
-  /// new one asks for the open findings.
-  func plan(open: () throws -> [TrackedFinding]) throws -> NightPlan {
-    guard var plan = resumed?.plan else {
-      return planner.plan(id: id, started: started, open: try open())
-    }
-    let current = planner.plan(id: id, started: started, open: [])
+  /// The plan to store, given the store's nights. A resumed night keeps its runs and takes the
+  /// file's other settings.
+  func plan(after history: FindingTracker) -> NightPlan {
+    var current = planner.plan(id: id, started: started, open: history.open)
+    current.cells = history.acceptances.resolve(current.cells)
+    current.accepted = history.acceptances.resolve(current.accepted, among: history.open)
+    guard var plan = resumed?.plan else { return current }
     plan.accepted = current.accepted
     plan.budget = current.budget
     plan.retention = current.retention
@@ -77,13 +77,11 @@ package struct NightChoice: Sendable {
 
   /// The runs that the command would make. It bypasses the index, because opening that may write.
   package func remainingPlan(in store: NightStore?) throws -> NightPlan {
-    var remaining = try plan {
-      var tracker = FindingTracker()
-      for id in try store?.nightIDs() ?? [] {
-        if let night = store?.salvage(id).night { _ = tracker.add(night) }
-      }
-      return tracker.open
+    var tracker = FindingTracker()
+    for id in try store?.nightIDs() ?? [] {
+      if let night = store?.salvage(id).night { _ = tracker.add(night) }
     }
+    var remaining = plan(after: tracker)
     let finished = Set((resumed?.records ?? []).filter { $0.state == .finished }.map(\.run.key))
     remaining.runs.removeAll { finished.contains($0.key) }
     return remaining
@@ -99,6 +97,11 @@ package struct NightChoice: Sendable {
 }
 
 extension Night {
+  /// Whether a command at this time is a retry, rather than the next scheduled night.
+  fileprivate func isRecent(at now: Int) -> Bool {
+    now - plan.started < 12 * 3_600 || now - status.updated < 3_600
+  }
+
   /// Why a command with this matrix and shard cannot continue the night; nil if it can.
   fileprivate func mismatch(digest: String, shard: Shard?) -> String? {
     guard plan.digest == digest else {

@@ -108,7 +108,7 @@ package final class NightDriver: Sendable {
 
   private func plan() async throws -> NightPlan {
     for night in choice.abandoned { await close(night) }
-    return try choice.plan { try NightPublisher.openFindings(in: store) }
+    return try choice.plan(after: NightPublisher.history(of: store))
   }
 
   /// Heals a killed night and publishes it as incomplete. Its damage does not stop this night.

@@ -73,9 +73,12 @@ package struct NightLog: Sendable {
 
   private static func result(of record: RunRecord) -> String {
     guard let outcome = record.outcome else {
-      return "failed: " + (record.errors.last ?? "no error was recorded")
+      return "could not run: " + (record.errors.last ?? "no error was recorded")
     }
     let verdict = outcome.verdict
+    if verdict != .invalid, outcome.scope?.isSpoiled == true {
+      return "could not run: " + (outcome.inconclusive ?? "")
+    }
     if record.run.purpose == .canary, verdict != .unknown {
       return verdict == .invalid ? "planted bug detected" : "planted bug missed"
     }

@@ -138,7 +138,7 @@ extension RunOutcome {
     }
     explanations = findings.map {
       FindingExplanation(
-        signature: $0.signature, kind: .new, sentence: "The rehearsal failed: " + $0.detail)
+        signature: $0.signature, kind: .unexplained, sentence: "The rehearsal failed: " + $0.detail)
     }
     inconclusive =
       result.runs.lazy.flatMap(\.account.doubts).first

@@ -1,3 +1,4 @@
+import CanonicalJSON
 import Evidence
 import Program
 import Environment
@@ -41,6 +42,22 @@ package struct StoredRuns {
   package static func allDirectories(inStore path: String) -> [String] {
     let roots = [path] + shardPaths(inStore: path)
     return roots.flatMap { children(of: $0 + "/nights") }.flatMap { children(of: $0 + "/runs") }
+  }
+
+  /// The relative paths of the runs with results in the unpacked bundle of a night or an
+  /// assessment, without the canary; nil for another bundle.
+  package static func paths(inBundle path: String) throws -> [String]? {
+    var paths = AssessmentFiles(at: path)?.collection.names
+    if RunBundle.isNight(RunDirectory(existing: path)) {
+      let records = try children(of: path + "/records").filter { $0.hasSuffix(".json") }.map {
+        file in
+        try StoreFile.record.read(file) { try RunRecord($0) }
+      }
+      paths = records.filter { $0.run.purpose != .canary }.compactMap(\.directory).map {
+        "runs/" + $0
+      }
+    }
+    return paths?.filter { Paths.isFile(RunDirectory(existing: "\(path)/\($0)").results) }.sorted()
   }
 
   /// A merged run is listed once, because the store comes before its shards.

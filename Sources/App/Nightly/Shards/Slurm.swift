@@ -32,10 +32,24 @@ package struct Slurm: Sendable {
     self.environment = environment
   }
 
+  /// The option that makes the other commands ask the cluster to which sbatch submits.
+  private var clusters: [String] {
+    var chosen = environment["SBATCH_CLUSTERS"]
+    for (index, option) in options.enumerated() {
+      if ["-M", "--cluster", "--clusters"].contains(option) {
+        chosen = options.dropFirst(index + 1).first
+      } else if let prefix = ["--clusters=", "--cluster=", "-M"].first(where: option.hasPrefix) {
+        chosen = String(option.dropFirst(prefix.count))
+      }
+    }
+    return chosen.map { ["--clusters=" + $0] } ?? []
+  }
+
   /// The IDs of the jobs with this name that have not ended.
   func activeJobs(named name: String) async throws -> [String] {
-    let output = try await run(squeue, ["--all", "--noheader", "--name=\(name)", "--format=%F"])
-    return Set(output.fields(separatedBy: "\n")).sorted()
+    let output = try await run(
+      squeue, clusters + ["--all", "--noheader", "--name=\(name)", "--format=%F"])
+    return Set(output.fields(separatedBy: "\n").filter { !$0.hasPrefix("CLUSTER:") }).sorted()
   }
 
   /// Returns the job's ID. `required` comes last, so it overrides the user's options.
@@ -52,7 +66,7 @@ package struct Slurm: Sendable {
   }
 
   func cancel(_ job: String) async throws {
-    _ = try await run(scancel, [job])
+    _ = try await run(scancel, clusters + [job])
   }
 
   private func run(_ program: String, _ arguments: [String]) async throws -> String {

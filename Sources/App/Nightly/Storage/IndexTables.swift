@@ -17,6 +17,7 @@ final class IndexTables {
   private let explanations = DecodedLists<FindingExplanation> {
     try RunOutcome.explanation.read($0)
   }
+  private let scopes = DecodedLists<RunOutcome.Scope> { try RunOutcome.scope.read($0) }
   private let held = DecodedLists<FindingSignature> { try FindingSignature($0) }
   private let changes = DecodedLists<SetupChange> { try SetupChange.codec.read($0) }
 
@@ -28,7 +29,7 @@ final class IndexTables {
     let query = try SQLiteStatement("PRAGMA user_version", in: database)
     var version: Int64 = 0
     while try query.step() { version = try query.integer() }
-    guard version == 0 || version == 4 else { throw SQLiteFailure() }
+    guard version == 0 || version == 5 else { throw SQLiteFailure() }
     if version == 0 { try Self.createTables(in: database) }
     self.database = database
   }
@@ -45,13 +46,13 @@ final class IndexTables {
           state TEXT, started INTEGER, duration_ns INTEGER, directory TEXT, cluster_directory TEXT,
           errors TEXT, verdict TEXT, system TEXT, reproduce TEXT, has_control INTEGER,
           inconclusive TEXT, findings TEXT, held TEXT, changes TEXT, rules INTEGER,
-          explanations TEXT, overloaded INTEGER,
+          explanations TEXT, overloaded INTEGER, scope TEXT,
           PRIMARY KEY (night, position));
         CREATE TABLE IF NOT EXISTS figures (
           night TEXT, position INTEGER, queue_type TEXT, confirmed INTEGER, lost INTEGER,
           duplicated INTEGER, outage_ns INTEGER, latency_ns INTEGER);
         CREATE INDEX IF NOT EXISTS figures_by_night ON figures (night);
-        PRAGMA user_version = 4;
+        PRAGMA user_version = 5;
         """)
     }
   }
@@ -85,7 +86,8 @@ final class IndexTables {
     let id = night.plan.id.description
     let runs = try SQLiteStatement(
       """
-      INSERT INTO runs VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+      INSERT INTO runs
+      VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
       """,
       in: database)
     let figures = try SQLiteStatement(
@@ -140,6 +142,7 @@ final class IndexTables {
     try row.bind(integer: outcome.map { Int64($0.rules?.rawValue ?? 0) })
     try row.bind(text: Self.list(outcome?.explanations.map(RunOutcome.explanation.write)))
     try row.bind(integer: outcome.map { $0.isOverloaded ? Int64(1) : Int64(0) })
+    try row.bind(text: Self.list(outcome?.scope.map { [RunOutcome.scope.write($0)] }))
   }
 
   private func bind(_ figures: RunOutcome.Figures, to row: SQLiteStatement) throws {
@@ -214,6 +217,7 @@ final class IndexTables {
     outcome.rules = RulesVersion(rawValue: Int(try row.integer()))
     outcome.explanations = try explanations.list(row.optionalText())
     outcome.isOverloaded = try row.integer() == 1
+    outcome.scope = try scopes.list(row.optionalText()).first
     record.outcome = outcome
     return record
   }

@@ -28,7 +28,16 @@ extension NightPlan: JSONRecord {
     entry.finding = try field("finding", \.finding, .optional(.string))
     entry.reason = try field("reason", \.reason, .string)
     entry.expires = try field("expires", \.expires, .optional(.string))
+    entry.cause = try field("cause", \.cause, .optional(.choice), omitting: nil)
+    entry.origin = try field("origin", \.origin, .optional(origin), omitting: nil)
     return entry
+  }
+
+  private static let origin = JSONCodec<AcceptedFinding.Origin>.object { field in
+    _ = try field("version", { _ in 1 }, .integer(in: 1...1))
+    return try AcceptedFinding.Origin(
+      hasExplained: field("explained", \.hasExplained, .bool),
+      unexplained: field("unexplained", \.unexplained, .list(.string)))
   }
 }
 
@@ -64,9 +73,12 @@ extension PlannedRun: JSONRecord {
 
 extension Cell: JSONRecord {
   package static let codec = JSONCodec<Self>.object { field in
-    try Cell(
+    var cell = try Cell(
       id: field("id", \.id, id), label: field("label", \.label, .string),
       settings: field("settings", \.settings, .list(setting)))
+    cell.stableID = try field("stable_id", \.stableID, .optional(id), omitting: nil)
+    cell.firstID = try field("first_id", \.firstID, .optional(id), omitting: nil)
+    return cell
   }
 
   fileprivate static let id = JSONCodec<CellID>.converted(

@@ -48,9 +48,21 @@ package enum NightPublisher {
 
   /// The findings that are open after the newest night. It needs no lock.
   package static func openFindings(in store: NightStore) throws -> [TrackedFinding] {
+    try history(of: store).open
+  }
+
+  /// The entries of a nightly file as a plan of this store has them.
+  package static func resolve(_ entries: [AcceptedFinding], in store: NightStore) throws
+    -> [AcceptedFinding]
+  {
+    let history = try history(of: store)
+    return history.acceptances.resolve(entries, among: history.open)
+  }
+
+  static func history(of store: NightStore) throws -> FindingTracker {
     var tracker = FindingTracker()
     try NightIndex(store).forEachNight { _ = tracker.add($0) }
-    return tracker.open
+    return tracker
   }
 }
 

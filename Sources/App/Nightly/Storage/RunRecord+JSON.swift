@@ -1,3 +1,4 @@
+import Report
 package import CanonicalJSON
 import Environment
 import Harness
@@ -42,16 +43,34 @@ extension RunOutcome: JSONRecord {
     outcome.explanations = try field(
       "explanations", \.explanations, .list(explanation), omitting: [])
     outcome.isOverloaded = try field("overloaded", \.isOverloaded, .bool, omitting: false)
+    outcome.scope = try field("scope", \.scope, .optional(scope), omitting: nil)
     return outcome
   }
 
-  static let explanation = JSONCodec<FindingExplanation>.object { field in
+  static let scope = JSONCodec<Scope>.object { field in
     _ = try field("version", { _ in 1 }, .integer(in: 1...1))
+    return try Scope(
+      hosts: field("hosts", \.hosts, .list(.string)),
+      faults: field("faults", \.faults, .list(.string)),
+      answers: field("answers", \.answers, .list(answers)),
+      isSpoiled: field("spoiled", \.isSpoiled, .bool))
+  }
+
+  private static let answers = JSONCodec<Scope.Answers>.object { field in
+    try Scope.Answers(
+      queueType: field("queue_type", \.queueType, .choice),
+      knowsLosses: field("knows_losses", \.knowsLosses, .bool),
+      linearizable: field("linearizable", \.linearizable, .choice))
+  }
+
+  static let explanation = JSONCodec<FindingExplanation>.object { field in
+    _ = try field("version", { $0.lead == nil ? 1 : 2 }, .integer(in: 1...2))
     return try FindingExplanation(
       signature: field("signature", \.signature, .record), kind: field("kind", \.kind, .choice),
       sentence: field("sentence", \.sentence, .string), bugs: field("bugs", \.bugs, .list(.string)),
       fixedVersion: field("fixed_version", \.fixedVersion, .optional(.string)),
-      selector: field("selector", \.selector, .optional(.string)))
+      selector: field("selector", \.selector, .optional(.string)),
+      lead: field("lead", \.lead, .optional(.string), omitting: nil))
   }
 
   static let finding = JSONCodec<RunFinding>.object { field in

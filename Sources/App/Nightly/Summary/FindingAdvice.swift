@@ -31,7 +31,7 @@ struct FindingAdvice {
       switch $0.kind {
       case .documented: "Documented behaviour"
       case .knownBug: "Known bug"
-      case .new: "New"
+      case .unexplained: "Unexplained"
       }
     }
   }
@@ -44,7 +44,7 @@ struct FindingAdvice {
       return switch explanation.kind {
       case .documented: "RabbitMQ documents this behaviour\(queues) under such faults." + remedy
       case .knownBug: explanation.bugs.map { "It matches \($0)." }.joined(separator: " ")
-      case .new: "It matches no documented behaviour and no known bug."
+      case .unexplained: explanation.lead ?? "It matches no documented behaviour and no known bug."
       }
     }
   }
@@ -56,7 +56,7 @@ struct FindingAdvice {
     return switch explanation.kind {
     case .documented: .accept
     case .knownBug: explanation.fixedVersion != nil && run != nil ? .replay : .accept
-    case .new: explanation.selector != nil && run != nil ? .shrink : .rerun
+    case .unexplained: explanation.selector != nil && run != nil ? .shrink : .rerun
     }
   }
 
@@ -64,7 +64,7 @@ struct FindingAdvice {
   fileprivate var task: (verb: String, subject: String, place: String)? {
     step.map {
       switch $0 {
-      case .shrink: ("shrink", "new failure", "")
+      case .shrink: ("shrink", "unexplained failure", "")
       case .rerun: ("repeat", "failed run", "")
       case .replay: ("replay", "known bug", " on a version with the fix")
       case .accept:
@@ -104,7 +104,8 @@ struct FindingAdvice {
       let replay = "stoat replay \(directory) --rabbitmq \(version)"
       return ["stoat rabbitmq install \(version) && " + replay]
     case .accept?:
-      return group.findings.map { "{finding: \"\($0.id)\", reason: \(kind ?? "")}" }
+      let rest = "cause: \(explanation?.kind.rawValue ?? ""), reason: \(kind ?? "")"
+      return group.findings.map { "{finding: \"\($0.id)\", \(rest)}" }
     case .rerun?:
       guard let command = finding.sightings.last?.record.outcome?.reproduce else { return [] }
       let expectation = finding.cell.settings.first { $0.name == "expect" }?.value
@@ -117,12 +118,15 @@ struct FindingAdvice {
 }
 
 extension NightSummary {
-  /// Such as `To do: shrink 1 new failure; accept 2 known bugs.`; nil if the night has not passed,
-  /// but no finding is the reason.
+  /// Such as `To do: accept 2 known bugs.`; nil if the night has not passed, and neither a finding
+  /// nor an error is the reason.
   var tasks: String? {
     let advice = FindingGroup.all(of: findings).map { FindingAdvice($0) }
-    let tasks = advice.compactMap(\.task).grouped { [$0.verb, $0.subject] }.map { alike in
+    var tasks = advice.compactMap(\.task).grouped { [$0.verb, $0.subject] }.map { alike in
       "\(alike[0].verb) \(Readable.counted(alike.count, alike[0].subject))\(alike[0].place)"
+    }
+    if night.countedRuns.contains(where: \.couldNotRun) {
+      tasks.append("fix what kept the test from running, then repeat the command")
     }
     if tasks.isEmpty { return exitCode == 0 && rulesWarning == nil ? "Nothing to do." : nil }
     return "To do: \(tasks.joined(separator: "; "))."

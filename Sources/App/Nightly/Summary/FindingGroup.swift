@@ -33,7 +33,9 @@ struct FindingGroup {
 
     /// Nil if nothing relates the finding to others.
     init?(_ finding: TrackedFinding) {
-      guard let found = finding.explanation, found.kind != .new || found.selector != nil else {
+      guard let found = finding.explanation,
+        found.kind != .unexplained || found.selector ?? found.lead != nil
+      else {
         return nil
       }
       explanation = found

@@ -1,3 +1,4 @@
+import Report
 import CanonicalJSON
 import Harness
 import Judging
@@ -25,10 +26,25 @@ private enum SummaryDocument {
       "gaps": .texts(summary.gaps),
       "warnings": .texts(summary.warnings + [summary.rulesWarning].compactMap(\.self)),
       "unused_acceptances": .array(summary.unusedAcceptances.map { .string($0.reason) }),
+      "comparison": ["version": 1, "items": .array(summary.comparison.entries.map(entry))],
       "findings": .array(summary.findings.map { finding($0) }),
       "cells": .array(summary.cells.map { cell($0) }),
       "runs": .array(night.countedRuns.map { run($0, of: night.plan.id) }),
     ])
+  }
+
+  private static func entry(_ entry: NightComparison.Entry) -> JSONValue {
+    let totals = entry.totals
+    return [
+      "system": .string(entry.system), "rabbitmq": .bool(entry.isRabbitMQ),
+      "queue_type": .string(totals.kind.displayName), "runs": .count(totals.runs),
+      "inconclusive_runs": .count(totals.inconclusiveRuns),
+      "faults": entry.faults.map { .count($0) } ?? .null,
+      "confirmed": .count(totals.confirmed), "lost": totals.runs > 0 ? .count(totals.lost) : .null,
+      "duplicated": .count(entry.duplicated),
+      "linearizable": .optionalText(entry.linearizability?.rawValue),
+      "longest_outage_ns": entry.outage.map { .nanoseconds($0) } ?? .null,
+    ]
   }
 
   private static func finding(_ finding: TrackedFinding) -> JSONValue {
@@ -42,6 +58,8 @@ private enum SummaryDocument {
       "control": .bool(finding.signature.isControl),
       "status": .string(finding.status.rawValue),
       "detail": .string(finding.detail),
+      "cause": .optionalText(
+        finding.explanation.map { $0.kind == .unexplained ? "unexplained" : $0.kind.rawValue }),
       "failures": .count(finding.failures),
       "runs": .count(finding.runs),
       "runs_since_last_seen": .count(finding.runsSinceLastSeen),

@@ -3,9 +3,9 @@ import Store
 
 /// summary.md, summary.json and junit.xml in a night's directory.
 package enum SummaryFiles {
-  static let markdown = "summary.md"
-  static let json = "summary.json"
-  static let junit = "junit.xml"
+  package static let markdown = "summary.md"
+  package static let json = "summary.json"
+  package static let junit = "junit.xml"
 
   /// Replaces each file atomically.
   package static func write(_ summary: NightSummary, in store: NightStore) throws {

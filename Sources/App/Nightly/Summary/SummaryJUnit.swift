@@ -33,7 +33,7 @@ extension NightSummary {
   ) -> JUnitCase.State {
     let counts: [String] = [
       "\(tally.finished) of \(Readable.counted(tally.planned, "run")) finished",
-      "\(tally.inconclusive) inconclusive", "\(tally.errors) failed with an error",
+      "\(tally.inconclusive) inconclusive", "\(tally.errors) could not run",
       "\(tally.notRun) did not run",
     ]
     let progress = counts.joined(separator: ", ")

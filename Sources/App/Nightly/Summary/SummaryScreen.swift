@@ -14,7 +14,7 @@ extension NightSummary {
 
 /// A night's summary in one screen, as Markdown or for a terminal.
 struct SummaryScreen {
-  static let height = 40
+  static let height = 50
 
   let summary: NightSummary
   /// The path of the store for a terminal; nil for Markdown.
@@ -26,7 +26,8 @@ struct SummaryScreen {
     while true {
       let document = document(showing: shown)
       let text = store == nil ? document.markdown : document.text(.unwrapped)
-      if shown == 0 || text.count(where: \.isNewline) < Self.height { return text }
+      // A table of many versions must not displace the first finding.
+      if shown <= 1 || text.count(where: \.isNewline) < Self.height { return text }
       shown -= 1
     }
   }
@@ -52,7 +53,8 @@ struct SummaryScreen {
       title,
       opening: [
         .text(summary.headline), .text(summary.tasks), .text(summary.rulesWarning),
-        .text(facts.joined(separator: ", ") + "."),
+      ] + summary.comparison.blocks + [
+        .text(facts.joined(separator: ", ") + "."), .list(texts: summary.setbacks),
       ],
       body: body + footer)
   }
@@ -95,7 +97,7 @@ struct SummaryScreen {
       let labels = Self.firstFew(idle.map(\.cell.label))
       items.append("No finished run in \(Readable.counted(idle.count, "configuration")): \(labels)")
     }
-    return .section("Incomplete", [.list(texts: items.map { Readable.shortened($0, to: 200) })])
+    return .section("Incomplete", [.list(texts: items.map { Readable.shortened($0, to: 400) })])
   }
 
   /// The canary runs on the embedded broker, so its changes say nothing about the tested system.

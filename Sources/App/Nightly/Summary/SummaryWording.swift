@@ -1,3 +1,4 @@
+import Environment
 import Harness
 import Judging
 import Operations
@@ -32,7 +33,7 @@ extension TrackedFinding {
   var statusText: String {
     let share = "\(Readable.count(failures)) of \(Readable.counted(runs, "run"))"
     switch status {
-    case .new: return "appeared (\(share))"
+    case .new: return "first seen tonight (\(share))"
     case .stillFailing: return "still failing (\(share))"
     case .intermittent: return "intermittent (\(share))"
     case .notSeenAgain:
@@ -82,6 +83,22 @@ extension NightSummary {
       + "may be wrong. Run stoat verify on the night to see which verdicts change."
   }
 
+  /// Whether errors or host failures ended every run that started.
+  private var isUntested: Bool {
+    let started = night.countedRuns.filter { $0.run.purpose != .canary && $0.record != nil }
+    return !started.isEmpty && started.allSatisfy(\.couldNotRun)
+  }
+
+  /// The errors and host failures that the night got over, each once.
+  var setbacks: [String] {
+    let runs = night.countedRuns.filter { $0.progress == .finished && !$0.couldNotRun }
+    let causes = runs.compactMap(\.record?.errors.first).grouped(by: \.self)
+    return causes.prefix(3).map { same in
+      "\(Readable.counted(same.count, "run")) could not run at first, and finished later: "
+        + same[0].firstSentence
+    }
+  }
+
   /// The answer in one sentence, most serious part first.
   var composedHeadline: String {
     let finished = cells.reduce(0) { $0 + $1.finished }
@@ -108,6 +125,8 @@ extension NightSummary {
       if accepted > 0 {
         clauses.append("\(Readable.counted(accepted, "other is", "others are")) accepted")
       }
+    } else if isUntested {
+      clauses.append("the test could not run, which says nothing about the broker")
     } else if finished == 0 {
       clauses.append(planned == 0 ? "no runs were planned" : "no run finished")
     } else if accepted > 0 {
@@ -121,5 +140,14 @@ extension NightSummary {
       inconclusive > 0 ? ", with " + Readable.counted(inconclusive, "inconclusive run") : ""
     if !gaps.isEmpty { clauses.append("the night is incomplete" + share) }
     return Readable.sentence(clauses.joined(separator: "; ")) + "."
+  }
+}
+
+extension String {
+  /// The cause in an error message, without the advice that follows it.
+  fileprivate var firstSentence: String {
+    let causes = textLines.map { $0.split(separator: ". ").first ?? "" }
+    let text = Readable.shortened(Readable.printable(causes.joined(separator: "; ")), to: 300)
+    return text.hasSuffix(".") ? text : text + "."
   }
 }

@@ -32,11 +32,18 @@ package struct HostsSpec: Hashable, Sendable {
     return options
   }
 
-  /// Logs in to all hosts and gives them `stoat-node`. With `isAlone`, hosts that another run uses
-  /// are refused.
-  package func reach(isAlone: Bool = true) async throws -> ReachedHosts {
+  /// Logs in to all hosts and gives them `stoat-node`. Hosts that another run uses are refused.
+  package func reach() async throws -> ReachedHosts {
     try await ReachedHosts(
-      inventory, options: options, program: NodeProgramFile(path: Paths.staticNodeExecutable()),
+      inventory, options: options, program: NodeProgramFile(path: Paths.staticNodeExecutable()))
+  }
+
+  /// The same for as many hosts as possible. Without `isAlone`, it takes no lock.
+  package func reachAvailable(isAlone: Bool = true) async throws -> (
+    reached: ReachedHosts, missing: HostProblems
+  ) {
+    try await ReachedHosts.available(
+      in: inventory, options: options, program: NodeProgramFile(path: Paths.staticNodeExecutable()),
       isAlone: isAlone)
   }
 }

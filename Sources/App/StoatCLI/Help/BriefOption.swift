@@ -19,7 +19,7 @@ struct BriefOption {
     case is Assess.Type: assess
     case is Rehearse.Type: rehearse
     case is Compare.Type:
-      [scenario, queueTypes, system, rabbitmq, conf, nodes, workload, load, seed] + compare
+      [scenario, queueTypes, system, rabbitmq, hosts, conf, nodes, workload, load, seed] + compare
     case is NightlyCommand.Type: nightly
     case is Explore.Type: [system, rabbitmq, queueTypes, conf, budget, jobs, seed] + explore
     case is Test.Type: [system, rabbitmq, hosts, expect, runsDirectory]

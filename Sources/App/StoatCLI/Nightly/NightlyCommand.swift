@@ -57,7 +57,7 @@ struct NightlyCommand: AsyncParsableCommand {
   @Option(
     help: """
       The ID of the night to create, resume or merge. (default: the newest night if it is \
-      unfinished, otherwise the UTC date)
+      recent and unfinished, otherwise the UTC date)
       """)
   var night: String?
 
@@ -220,7 +220,7 @@ struct NightlyCommand: AsyncParsableCommand {
     for merged in try ShardMerge.merge(sources, into: target, night: id) {
       if let file {
         var plan = try target.night(merged).plan
-        plan.accepted = file.accepted
+        plan.accepted = try NightPublisher.resolve(file.accepted, in: target)
         plan.retention = file.retention
         try target.save(plan)
       }

@@ -1,5 +1,6 @@
 #define _GNU_SOURCE
 #include <fcntl.h>
+#include <sched.h>
 #include <stdio.h>
 #include <sys/pidfd.h>
 #include <sys/socket.h>
@@ -39,4 +40,9 @@ int stoat_process_descriptor(int process, unsigned int flags) {
 
 int stoat_send_signal(int process_descriptor, int signal) {
   return pidfd_send_signal(process_descriptor, signal, 0, 0);
+}
+
+int stoat_allowed_processors(void) {
+  cpu_set_t allowed;
+  return sched_getaffinity(0, sizeof allowed, &allowed) == 0 ? CPU_COUNT(&allowed) : 0;
 }

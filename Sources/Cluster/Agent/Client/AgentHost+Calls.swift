@@ -138,6 +138,15 @@ extension AgentHost {
     return AddressClaim { [self] in await release(claim) }
   }
 
+  /// The free space in a directory there, and which of these addresses the host reaches.
+  package func probe(
+    directory: String, addresses: [String] = [], port: Int = 0
+  ) async throws(SystemFailure) -> HostProbe {
+    let answer = try await ask(.probe(directory: directory, addresses: addresses, port: port))
+    guard case .probe(let probe) = answer else { throw nonsense() }
+    return probe
+  }
+
   private func processes(
     _ request: AgentRequest
   ) async throws(SystemFailure) -> [ProcessIdentity] {

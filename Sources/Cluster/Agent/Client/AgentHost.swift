@@ -40,6 +40,7 @@ package final class AgentHost: Host {
     var open: Set<UInt64> = []
     /// The addresses that are claimed, by the ids of the requests.
     var claims: [UInt64: AgentRequest] = [:]
+    var unanswered = 0
   }
 
   /// What came of one try.
@@ -85,6 +86,12 @@ package final class AgentHost: Host {
     await link.close()
   }
 
+  /// How many calls have failed because the host could not be reached.
+  package var unansweredCalls: Int { calls.withLock { $0.unanswered } }
+
+  /// Makes waiting and later calls fail at once.
+  package func abandon() { link.abandon() }
+
   /// Asks the agent, and returns what came of it; a failure there is thrown here.
   func ask(_ request: AgentRequest) async throws(SystemFailure) -> AgentAnswer {
     let (id, oldest) = calls.withLock { calls in
@@ -94,7 +101,10 @@ package final class AgentHost: Host {
     }
     defer { calls.withLock { _ = $0.open.remove(id) } }
     let message = Message(id: id, bytes: AgentCall(oldest: oldest, request: request).wireBytes)
-    switch try await answer(to: message, request) {
+    var reply = AgentAnswer.unknown
+    defer { if case .unknown = reply { calls.withLock { $0.unanswered += 1 } } }
+    reply = try await answer(to: message, request)
+    switch reply {
     case .failure(let failure):
       throw SystemFailure(failure.kind, "\(failure.description) [\(name)]")
     case .unknown: throw doubt(request, "the agent exited during the request")
@@ -121,10 +131,11 @@ package final class AgentHost: Host {
       pause = min(pause * 2, Self.longestPause)
     }
     if request.isOnce, memory != nil { throw doubt(request, last.description) }
+    if last.kind == .addressInUse { throw last }
     throw SystemFailure(
       last.kind,
       "\(name) cannot be reached for \(request.title): \(last). Check that the host is up and that "
-        + "you can log in to it.")
+        + "you can log in to it.", isTemporary: last.isTemporary)
   }
 
   /// Sends the request over the present connection, or a new one. `memory` is what the agent

@@ -33,6 +33,7 @@ final class AgentLink: Sendable {
   /// By which agents know that they serve the same client.
   private let client = UInt64.random(in: 0 ... .max)
   private let condition = Lock(Condition.closed)
+  private let isAbandoned = Lock(false)
 
   init(
     host: String, greeting: Greeting, patience: AgentHost.Patience, open: @escaping AgentOpener
@@ -43,7 +44,11 @@ final class AgentLink: Sendable {
     opener = open
   }
 
-  deinit {
+  deinit { abandon() }
+
+  /// Ends the connection, and makes no other.
+  func abandon() {
+    isAbandoned.withLock { $0 = true }
     condition.withLock { condition in
       if case .open(let opened) = condition { opened.connection.abandon() }
     }
@@ -63,6 +68,9 @@ final class AgentLink: Sendable {
     by deadline: ContinuousClock.Instant, restore: (AgentConnection) async -> Void
   ) async throws(SystemFailure) -> Opened {
     while true {
+      if isAbandoned.withLock({ $0 }) {
+        throw SystemFailure(.unavailable, "contact was lost", isTemporary: true)
+      }
       switch nextStep() {
       case .use(let opened): return opened
       case .open:

@@ -24,7 +24,9 @@ struct AgentLock {
     descriptor = try Self.locked(path)
     Self.endCommandsOfLast(LocalHost().read(path, from: 0, limit: 200) ?? [])
     let own = Array("\(getpid()) \(getsid(0)) \(Self.boot)".utf8)
-    guard ftruncate(descriptor, 0) == 0, pwrite(descriptor, own, own.count, 0) == own.count else {
+    guard ftruncate(descriptor, 0) == 0,
+      pwrite(descriptor, own, own.count, 0) == own.count || errno == ENOSPC
+    else {
       throw Self.failure("write", path)
     }
   }

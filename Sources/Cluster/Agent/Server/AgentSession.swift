@@ -73,7 +73,13 @@ final class AgentSession: Sendable {
       guard state.journal != nil, !state.isEnding else {
         throw SystemFailure(.failed, "request not executed: the agent is starting or stopping")
       }
-      let known = try state.journal?.begin(id, oldest: call.oldest)
+      var known: RequestJournal.Entry?
+      do throws(SystemFailure) {
+        known = try state.journal?.begin(id, oldest: call.oldest)
+      } catch {
+        // A full disk must not keep nodes alive, and a repeated signal does no harm.
+        guard case .signal = call.request else { throw error }
+      }
       if known == nil, call.request.isShort { state.atWork += 1 }
       return known
     }
@@ -121,7 +127,7 @@ final class AgentSession: Sendable {
     }
     // A host that does not say when it was started may have been started again.
     let bootID = (try? host.facts().bootID) ?? "unknown \(UInt64.random(in: 0 ... .max))"
-    let journal = try RequestJournal(at: "\(path).journal", bootID: bootID)
+    let journal = RequestJournal(at: "\(path).journal", bootID: bootID)
     state.withLock { state in
       (state.client, state.lock, state.journal) = (name, lock, journal)
     }
@@ -152,6 +158,8 @@ final class AgentSession: Sendable {
       return .claim(id)
     case .release(let claim):
       await state.withLock { $0.claims.removeValue(forKey: claim) }?.release()
+    case .probe(let directory, let addresses, let port):
+      return .probe(await HostProbe(directory: directory, addresses: addresses, port: port))
     case .facts: return .facts(try host.facts())
     case .run(let command, let timeout):
       return .result(try await host.run(command, timeout: timeout))

@@ -25,7 +25,7 @@ struct RequestJournal {
   let memory: String
 
   /// Opens the journal at `path`, or begins one if there is none of this boot.
-  init(at path: String, bootID: String) throws(SystemFailure) {
+  init(at path: String, bootID: String) {
     self.path = path
     descriptor = -1
     Self.removeParts(of: path)
@@ -35,7 +35,8 @@ struct RequestJournal {
     } else {
       memory = "\(bootID) \(UInt64.random(in: 0 ... .max))"
     }
-    try rewrite()
+    // On a full disk the agent has to start all the same, to clean up. `begin` tries again.
+    try? rewrite()
   }
 
   /// Removes what agents have left that were killed while they wrote the file anew.
@@ -68,7 +69,7 @@ struct RequestJournal {
   mutating func begin(_ id: UInt64, oldest: UInt64) throws(SystemFailure) -> Entry? {
     if let entry = entries[id] { return entry }
     entries = entries.filter { $0.key >= oldest }
-    if size > Self.mostBytes { try rewrite() }
+    if size == 0 || size > Self.mostBytes { try rewrite() }
     guard append(Frame(id: id, kind: .piece, payload: [])) else { throw failure() }
     entries[id] = .begun
     return nil

@@ -23,6 +23,7 @@ enum AgentAnswer: Hashable, Sendable {
   case flag(Bool)
   /// An address is claimed, under the id of the request.
   case claim(UInt64)
+  case probe(HostProbe)
 }
 
 extension AgentAnswer: WireValue {
@@ -42,11 +43,12 @@ extension AgentAnswer: WireValue {
     case .files(let files): bytes.put(choice: 11, files)
     case .flag(let flag): bytes.put(choice: 12, flag)
     case .claim(let claim): bytes.put(choice: 13, claim)
+    case .probe(let probe): bytes.put(choice: 14, probe.freeBytes, probe.reached)
     }
   }
 
   init(from reader: inout WireReader) throws(WireError) {
-    switch try reader.choice(below: 14) {
+    switch try reader.choice(below: 15) {
     case 0: self = .done
     case 1: self = .failure(try reader.next())
     case 2: self = .unknown
@@ -60,7 +62,8 @@ extension AgentAnswer: WireValue {
     case 10: self = .sum(try reader.next())
     case 11: self = .files(try reader.next())
     case 12: self = .flag(try reader.next())
-    default: self = .claim(try reader.next())
+    case 13: self = .claim(try reader.next())
+    default: self = .probe(HostProbe(freeBytes: try reader.next(), reached: try reader.next()))
     }
   }
 }

@@ -26,6 +26,7 @@ enum AgentRequest: Hashable, Sendable {
   case claim(String, port: Int, whenFree: [Int])
   /// Gives back what the request with this id has claimed.
   case release(UInt64)
+  case probe(directory: String, addresses: [String], port: Int)
 
   /// Whether it must not be done a second time. A claim ends with its agent and may be made again.
   var isOnce: Bool {
@@ -73,6 +74,7 @@ enum AgentRequest: Hashable, Sendable {
     case .exchange(_, let place, _, _): "querying \(place)"
     case .claim(let address, let port, _): "claiming \(address):\(port)"
     case .release: "releasing an address"
+    case .probe: "a health check"
     }
   }
 }
@@ -101,11 +103,13 @@ extension AgentRequest: WireValue {
       bytes.put(choice: 17, request, place, end, timeout)
     case .claim(let address, let port, let others): bytes.put(choice: 18, address, port, others)
     case .release(let claim): bytes.put(choice: 19, claim)
+    case .probe(let directory, let addresses, let port):
+      bytes.put(choice: 20, directory, addresses, port)
     }
   }
 
   init(from reader: inout WireReader) throws(WireError) {
-    switch try reader.choice(below: 20) {
+    switch try reader.choice(below: 21) {
     case 0: self = .hello(client: try reader.next())
     case 1: self = .farewell
     case 2: self = .facts
@@ -129,7 +133,10 @@ extension AgentRequest: WireValue {
         try reader.next(), try reader.next(), try reader.next(), timeout: try reader.next())
     case 18:
       self = .claim(try reader.next(), port: try reader.next(), whenFree: try reader.next())
-    default: self = .release(try reader.next())
+    case 19: self = .release(try reader.next())
+    default:
+      self = .probe(
+        directory: try reader.next(), addresses: try reader.next(), port: try reader.next())
     }
   }
 }

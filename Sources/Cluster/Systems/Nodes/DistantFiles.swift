@@ -78,10 +78,11 @@ package final class DistantFiles: Sendable {
   private func fetch(from place: Place) async throws(SystemFailure) {
     for node in place.nodes {
       let home = "\(layout.directory)/nodes/\(node)"
-      // Whoever has the cookie may do everything in the nodes; nobody needs it any more.
+      // Whoever has the cookie may do everything in the nodes; nobody needs it any more. A node
+      // that crashed leaves its socket.
       try await copy(
         layout.configDirectory(of: node), to: "\(home)/config", from: place.host
-      ) { $0 != ".erlang.cookie" }
+      ) { $0 != ".erlang.cookie" && !$0.hasSuffix(".sock") }
       try await copy(layout.logDirectory(of: node), to: "\(home)/logs", from: place.host)
     }
     try await copy(

@@ -25,6 +25,9 @@ package struct HostRelay: Sendable {
   /// How it is asked and told.
   package var control: RelayControl { RelayControl(on: host, path: socket) }
 
+  /// Its name in the undo journal.
+  static let name = "relay"
+
   /// How long it may take until it answers.
   private static let bootTimeout = Duration.seconds(10)
 
@@ -75,7 +78,7 @@ package struct HostRelay: Sendable {
       ["relay", "--control", socket, "--max-lifetime", "\(lifetime.components.seconds)"],
       environment: ["PATH": "/usr/bin:/bin"], workingDirectory: "/", output: log)
     do {
-      return try await processes.startAuxiliary(daemon, as: "relay", on: host)
+      return try await processes.startAuxiliary(daemon, as: Self.name, on: host)
     } catch  where error.kind == .unavailable {
       throw SystemFailure(
         .unavailable,

@@ -1,3 +1,5 @@
+import Operations
+package import SystemControl
 import Environment
 package import Hosts
 
@@ -47,5 +49,22 @@ enum LoopbackNetworks {
       "/bin/sh", ["-c", "readlink /proc/self/ns/net"], environment: ["PATH": "/usr/bin:/bin"])
     let boot = try await host.facts().bootID
     return boot + " " + (try await host.run(command, timeout: .seconds(10)).output)
+  }
+}
+
+/// A system whose nodes may be on remote hosts.
+package protocol HostedSystem: SupervisedSystem {
+  /// The addresses and ports of its nodes.
+  var nodeLayout: NodeLayout { get }
+}
+
+extension NodeLayout {
+  /// The host, address and directory of each node; empty if all are on the controller's machine.
+  package func settings(of hosts: [NodeHost]) -> [Setting] {
+    if hosts.allSatisfy(\.isController) { return [] }
+    return nodes.map { node in
+      let (name, site) = (hosts[sitePlace(of: node)].host.name, site(of: node))
+      return Setting("host of \(node)", "\(name), \(site.address), \(site.directory)")
+    }
   }
 }

@@ -72,6 +72,12 @@ package struct NodeLayout: Hashable, Sendable {
   package var peerLinkPort: Int { basePort + 1 }
   /// The relay's links from clients.
   package var clientLinkPort: Int { basePort + 2 }
+  /// Nothing listens on it and no fault affects it, so it shows whether hosts reach each other.
+  package var probePort: Int { basePort + 3 }
+
+  /// All ports that a firewall has to allow.
+  package var portRange: ClosedRange<Int> { basePort...claim.port }
+
   /// The address and port that say that the octet is taken.
   package var claim: Endpoint {
     Endpoint(host: "127.\(octet).255.254", port: basePort + Self.portsPerRun - 1)

@@ -40,6 +40,7 @@ package final class NodeProcesses: Sendable {
   struct Auxiliary {
     var host: any Host
     var identity: ProcessIdentity
+    var name: String
   }
 
   /// Nothing runs yet. `hosts` are those of the nodes and of all auxiliaries; `bootDeadline` is how
@@ -84,7 +85,15 @@ package final class NodeProcesses: Sendable {
     _ daemon: Daemon, as what: String, on host: any Host
   ) async throws(SystemFailure) -> ProcessIdentity {
     try await start(daemon, as: what, on: host) { (state, identity) in
-      state.auxiliaries.append(Auxiliary(host: host, identity: identity))
+      state.auxiliaries.append(Auxiliary(host: host, identity: identity, name: what))
+    }
+  }
+
+  /// The TCP proxy on a host, which no fault stops; nil before its start and during the teardown.
+  package func relay(on host: String) -> ProcessIdentity? {
+    state.withLock { state in
+      if state.isStopping { return nil }
+      return state.auxiliaries.first { $0.host.name == host && $0.name == HostRelay.name }?.identity
     }
   }
 

@@ -29,7 +29,7 @@ package struct RabbitMQHost: Sendable {
   }
 
   /// One run tells of one RabbitMQ and one Erlang.
-  static func checkVersions(of hosts: [RabbitMQHost]) throws(SystemFailure) {
+  package static func checkVersions(of hosts: [RabbitMQHost]) throws(SystemFailure) {
     let versions = hosts.map { host in
       "\(host.installation.version) on Erlang \(host.installation.erlangVersion)"
     }

@@ -13,7 +13,7 @@ package import SystemControl
 /// find every node, at addresses of a relay, whose links can be cut. All processes carry
 /// `STOAT_RUN=token`, all files are in the run directory, at the end also those of other hosts. How
 /// processes are started, watched and ended is `NodeProcesses`'.
-package final class RabbitMQSystem: MountedSystem, StreamReplication, Sendable {
+package final class RabbitMQSystem: HostedSystem, MountedSystem, StreamReplication, Sendable {
   /// What is not fixed by the plan.
   package typealias Options = ClusterOptions
 
@@ -21,6 +21,7 @@ package final class RabbitMQSystem: MountedSystem, StreamReplication, Sendable {
   package let hosts: [RabbitMQHost]
   /// Names, addresses, ports and paths of this run.
   package let layout: RabbitMQLayout
+  package var nodeLayout: NodeLayout { layout.places }
   /// The processes of the nodes, of epmd and of the relays.
   package let processes: NodeProcesses
   /// The relays and links of the run.
@@ -153,15 +154,7 @@ package final class RabbitMQSystem: MountedSystem, StreamReplication, Sendable {
       settings.append(Setting(.packetDisorder, disorder.method))
     }
     if options.fakesClocks { settings.append(Setting("wall clocks", "from libfaketime")) }
-    if hosts.contains(where: { !$0.place.isController }) {
-      for node in nodes {
-        let name = hosts[layout.places.sitePlace(of: node)].place.host.name
-        let site = layout.places.site(of: node)
-        // Where the databases are, if they are kept.
-        settings.append(
-          Setting("host of \(node)", "\(name), \(site.address), \(site.directory)"))
-      }
-    }
+    settings += layout.places.settings(of: hosts.map(\.place))
     for (name, package) in [
       ("package of the server", "rabbitmq-server "), ("package of erlang", "erlang-base "),
     ] {

@@ -137,6 +137,8 @@ public struct Finding: Hashable, Sendable {
   public var exercises: [Exercise]
   /// What was not counted as a violation, and why.
   package var exemptions: [ExemptionCount] = []
+  /// How many of a mirrored queue's lost messages have no documented cause.
+  package var undocumentedLosses = 0
 
   /// A finding.
   public init(

@@ -117,8 +117,10 @@ package enum RulesVersion: Int, Comparable, Sendable {
   case account = 3
   /// A fault excuses only what its effects can cause, in the queues and at the times they reach.
   case effects = 4
+  /// Each message that a mirrored queue loses needs a documented cause while it was in the queue.
+  case causes = 5
 
-  package static let current = effects
+  package static let current = causes
 
   package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
 }

@@ -1,3 +1,4 @@
+import Environment
 import Operations
 
 /// The field table of each evidence type. A new field needs one row here for both formats.
@@ -134,6 +135,18 @@ enum EvidenceTable {
       .optional(4, "relay_lag_ns", \.relayLag, Codec.duration),
       .optional(6, "stolen_per_mille", \.stolenPerMille, Codec.uint32),
       .optional(8, "load_hundredths", \.loadHundredths, Codec.uint32),
+      .list(11, "host_outages", \.hostOutages, hostOutage.codec),
+    ])
+
+  private static let hostOutage = FieldTable<HostOutage>(
+    blank: HostOutage(of: "", .isolated, from: .zero),
+    missing: "host outage's host, state or start",
+    fields: [
+      .required(2, "version", \.storedVersion, Codec.count),
+      .required(5, "host", \.host, Codec.text(bytes: 255)),
+      .required(7, "state", \.storedState, Codec.text(bytes: 32)),
+      .required(8, "from_ns", \.storedStart, Codec.duration),
+      .optional(10, "to_ns", \.storedEnd, Codec.duration),
     ])
 }
 
@@ -160,4 +173,28 @@ struct LogRow: Sendable {
 
 extension LogLine {
   var row: LogRow { LogRow(pattern: pattern, line: line, unixNanoseconds: unixNanoseconds) }
+}
+
+extension HostOutage {
+  /// Later versions may only add fields and states.
+  fileprivate var storedVersion: Int {
+    get { Self.version }
+    set { _ = newValue }
+  }
+
+  /// A state that this version does not know still spoils the run.
+  fileprivate var storedState: String {
+    get { state.rawValue }
+    set { state = State(rawValue: newValue) ?? .isolated }
+  }
+
+  fileprivate var storedStart: Duration {
+    get { from - .zero }
+    set { from = .zero + newValue }
+  }
+
+  fileprivate var storedEnd: Duration? {
+    get { to.map { $0 - .zero } }
+    set { to = newValue.map { .zero + $0 } }
+  }
 }

@@ -8,6 +8,8 @@ public struct HarnessWatch: Hashable, Sendable {
   public var stolenPerMille: UInt32?
   /// The load average of the last minute, in hundredths.
   public var loadHundredths: UInt32?
+  /// The outages of hosts so far.
+  package var hostOutages: [HostOutage] = []
 
   /// A look of which only this is known.
   public init(
@@ -33,6 +35,6 @@ extension HarnessWatch: CustomStringConvertible {
     }
     return "loop lag \(lag(loopLag)), proxy lag \(lag(relayLag)), "
       + "CPU steal \(stolenPerMille.map { "\($0) ‰" } ?? "unknown"), "
-      + "load \(load ?? "unknown")"
+      + "load \(load ?? "unknown")" + (hostOutages.isEmpty ? "" : "; " + hostOutages.summary)
   }
 }

@@ -1,3 +1,4 @@
+import RunFiles
 import CanonicalJSON
 import Evidence
 import Harness
@@ -47,7 +48,7 @@ import Testing
     ])
   func theSecondFormatIsCheckedAgain(file: String, text: String, replacement: String) throws {
     let directory = try BundleAccess.open(
-      ProjectFiles.root + "/Tests/Fixtures/rehearsal-2.tar.gz", acceptsRehearsal: true)
+      ProjectFiles.root + "/Tests/Fixtures/rehearsal-2.tar.gz", accepting: [.run, .rehearsal])
     let files = try #require(RehearsalFiles(at: directory))
     let account = try files.read().runs[0].account
     #expect(account.verdict == .invalid && account.total.lost == 36)
@@ -60,7 +61,7 @@ import Testing
 
   @Test(.needs(.time)) func anOverloadedMachineQualifiesThePauses() throws {
     let directory = try BundleAccess.open(
-      ProjectFiles.root + "/Tests/Fixtures/rehearsal-2.tar.gz", acceptsRehearsal: true)
+      ProjectFiles.root + "/Tests/Fixtures/rehearsal-2.tar.gz", accepting: [.run, .rehearsal])
     let files = try #require(RehearsalFiles(at: directory))
     #expect(try files.read().overloadWarning == nil)
     let environment =

@@ -121,7 +121,7 @@ import Testing
       String(status.prefix { $0 != " " })
     }
     #expect(states == ["passed", "failing", "incomplete", "accepted", "not-run", "passed"])
-    #expect(text.contains("Attempt 2 failed: n2 did not start"))
+    #expect(text.contains("Attempt 2 could not run: n2 did not start"))
     #expect(text.contains("Not started: the time budget was spent"))
   }
 

@@ -40,13 +40,13 @@ struct FindingTrackerTests {
   @Test(
     arguments: [
       (["p", "l", "p"], [0, 1, 0], "not seen again in 1 run"),
-      (["lp"], [1], "appeared (1 of 2 runs)"),
+      (["lp"], [1], "first seen tonight (1 of 2 runs)"),
       (["l", "ll"], [1, 1], "still failing (3 of 3 runs)"),
       (["l", "pp", "lu"], [1, 0, 1], "intermittent (2 of 4 runs)"),
       (["l", "ue-"], [1, 2], "not retested"),
       (["l", "ppppppppp"], [1, 0], "not seen again in 9 runs"),
       (["l", "ppppp", "ppppp"], [1, 0, 0], "not seen again in 10 runs, closed"),
-      (["l", "pppppppppp", "l"], [1, 0, 1], "appeared (1 of 1 run)"),
+      (["l", "pppppppppp", "l"], [1, 0, 1], "first seen tonight (1 of 1 run)"),
       (["lppp", "ppppppppppp"], [1, 0], "not seen again in 11 runs"),
       (["lppp", "pppppppppppp"], [1, 0], "not seen again in 12 runs, closed"),
     ] as [([String], [Int32], String)])

@@ -30,6 +30,7 @@ import Testing
     night.plan.digest = try planner().digest
     night.plan.runs.append(PlannedRun(cell: fixture.cell.id, seed: 7, purpose: .fresh, round: 1))
     night.status.phase = phase
+    night.status.updated = Self.now
     night.status.shard = shard
     return try fixture.add(night)
   }
@@ -54,6 +55,13 @@ import Testing
     #expect(choice.id.description == id)
     #expect((choice.resumed != nil) == (id == "night-1"))
     #expect(choice.abandoned.count == abandoned)
+  }
+
+  @Test func anOldNightIsResumedOnlyByItsID() throws {
+    let id = try add(1, .running)
+    let later = Self.now + 7_200
+    #expect(try choose(now: later).resumed == nil && choose(now: later).abandoned == [id])
+    #expect(try choose(.named(id), now: later).resumed != nil)
   }
 
   @Test func aNamedNightIsResumedOnlyWithItsMatrix() throws {
@@ -88,7 +96,7 @@ import Testing
 
       """
     let choice = try choose(yaml: yaml)
-    let plan = try choice.plan { [] }
+    let plan = choice.plan(after: FindingTracker())
     let stored = try fixture.store.night(id).plan
     #expect(plan.runs == stored.runs && plan.started == stored.started)
     #expect(plan.budget == .seconds(300) && plan.retention.nights == 3)
@@ -106,7 +114,7 @@ import Testing
 
   @Test func aNewNightSortsLastAfterTheClockWasSetBack() throws {
     let id = try add(1, .ended)
-    let plan = try choose(now: 1_000).plan { [] }
+    let plan = try choose(now: 1_000).plan(after: FindingTracker())
     #expect(try plan.started > fixture.store.night(id).plan.started)
   }
 

@@ -35,8 +35,11 @@ import Testing
       (explanation(.documented), .accept, "{finding: "),
       (explanation(.knownBug), .accept, "{finding: "),
       (explanation(.knownBug, fixedIn: "4.1.3"), .replay, "runs/losing-1 --rabbitmq 4.1.3"),
-      (explanation(.new, selector: "a b"), .shrink, "runs/losing-1 --finding 'a b' --output"),
-      (explanation(.new), .rerun, "stoat compare --scenario losing"),
+      (
+        explanation(.unexplained, selector: "a b"), .shrink,
+        "runs/losing-1 --finding 'a b' --output"
+      ),
+      (explanation(.unexplained), .rerun, "stoat compare --scenario losing"),
       (nil, .rerun, "stoat compare --scenario losing"),
     ] as [(FindingExplanation?, FindingAdvice.Step, String)])
   func everySummaryGivesTheSameStep(
@@ -72,18 +75,19 @@ import Testing
 
   @Test func aDocumentedLossInOneRunDoesNotHideANewOneInAnother() {
     let cell = sampleCell("losing")
-    let records = [FindingExplanation.Kind.new, .documented].enumerated().map { seed, kind in
+    let records = [FindingExplanation.Kind.unexplained, .documented].enumerated().map {
+      seed, kind in
       var record = sampleRecord(cell, seed: UInt64(seed), findings: [sampleLoss])
       record.outcome?.explanations = [Self.explanation(kind)]
       return record
     }
     var tracker = FindingTracker()
     let summary = tracker.add(sampleNight(1, cells: [cell], records: records))
-    #expect(summary.findings.map(\.explanation?.kind) == [.new])
+    #expect(summary.findings.map(\.explanation?.kind) == [.unexplained])
   }
 
   @Test func anAcceptedFindingNeedsNothing() {
-    let summary = Self.summary(Self.explanation(.new, selector: "a"), isAccepted: true)
+    let summary = Self.summary(Self.explanation(.unexplained, selector: "a"), isAccepted: true)
     #expect(FindingAdvice(FindingGroup.all(of: summary.findings)[0]).commands.isEmpty)
     #expect(summary.tasks == "Nothing to do.")
   }
@@ -99,7 +103,7 @@ import Testing
     #expect(!cause.isDocumented && cause.selector == invariant.text)
   }
 
-  @Test(arguments: [(false, FindingExplanation.Kind.new), (true, .documented)])
+  @Test(arguments: [(false, FindingExplanation.Kind.unexplained), (true, .documented)])
   func aLossIsDocumentedOnlyUnderFaults(hasFaults: Bool, kind: FindingExplanation.Kind) throws {
     let directory = "Tests/App/CommandLineTests/Runs/nofaults"
     var result = try ResultsFile.read(ProjectFiles.text(directory + "/results.json"))

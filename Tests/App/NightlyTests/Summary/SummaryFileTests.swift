@@ -32,7 +32,7 @@ struct SummaryFileTests {
   @Test func markdownHasEverythingAboutAFinding() {
     let text = Self.summary(cells: 3, failing: 1).markdown
     let parts = [
-      "Appeared (1 of 1 run) in cell-0", "mirrored at-least-once", "lost 746 of 4,000",
+      "First seen tonight (1 of 1 run) in cell-0", "mirrored at-least-once", "lost 746 of 4,000",
       "[report](runs/cell-0-2/report.html)", "`stoat compare --scenario cell-0 --seed 2`",
       "Not seen again in 1 run", "`nights/night-1/runs/cell-1-1/report.html`",
       "the time budget was spent", "cell-2", "fixed long ago",

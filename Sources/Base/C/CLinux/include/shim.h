@@ -37,6 +37,9 @@ int stoat_allocate(int descriptor, int mode, long offset, long length);
 int stoat_rename(int directory, const char *name, int new_directory, const char *new_name,
                  unsigned int flags);
 
+/// The number of processors in this process's affinity mask; 0 if it cannot be read.
+int stoat_allowed_processors(void);
+
 /// pidfd_open of <sys/pidfd.h>.
 int stoat_process_descriptor(int process, unsigned int flags);
 

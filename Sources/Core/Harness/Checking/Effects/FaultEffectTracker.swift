@@ -8,9 +8,11 @@ package struct FaultEffectTracker: Sendable {
   private var planned: PlannedIncidents
   private var observed: ObservedIncidents
   private var unrecorded: [Incident] = []
+  private var mirrors: MirrorTracker?
 
   /// Without a plan, it assumes RabbitMQ's default net tick time and partition handling.
-  package init(header: HistoryHeader, plan: LivenessPlan?) {
+  package init(header: HistoryHeader, plan: LivenessPlan?, followsMirrors: Bool = false) {
+    if followsMirrors { mirrors = MirrorTracker(header: header) }
     nodeCount = header.nodes.count
     self.plan = plan ?? LivenessPlan(assumingNodes: nodeCount)
     planned = PlannedIncidents(self.plan)
@@ -47,7 +49,25 @@ package struct FaultEffectTracker: Sendable {
     case .phase(.drain): planned.beginDrain(at: event.at)
     default: return false
     }
+    mirrors?.observe(event, planned: planned.incidents, observed: observed)
     return true
+  }
+
+  /// The documented causes of loss in mirrored queues; nil unless it `followsMirrors`.
+  package var mirrorFailures: [MirrorFailure]? {
+    guard let mirrors else { return nil }
+    let cuts = FaultEffects(planned.incidents + unrecorded).only([.linkCut, .unrecordedCut])
+    var partitions: [MirrorFailure] = []
+    for cut in observed.partitions(including: cuts.incidents).sorted(by: { $0.from < $1.from }) {
+      // Polls show it if the nodes notice a cut only after its end.
+      let end = isPolled ? cut.ended + PlannedIncidents.settlingTime : cut.settled
+      if let last = partitions.last?.lastPublish, cut.from <= last {
+        partitions[partitions.count - 1].lastPublish = max(last, end)
+      } else {
+        partitions.append(MirrorFailure(.partition, of: nil, from: cut.from, lastPublish: end))
+      }
+    }
+    return partitions + mirrors.failures
   }
 
   /// Whether the history shows what the nodes did. If not, any of them may have failed unseen.

@@ -46,6 +46,10 @@ struct ObservedIncidents: Sendable {
   private var leaders: [QueueID: [NodeID]] = [:]
   /// By queue with several leaders: its incident.
   private var splits: [QueueID: Int] = [:]
+  /// The incidents in which running nodes missed each other, rather than only failed to answer.
+  private var separations: Set<Int> = []
+  /// The incidents in which a mirrored queue had several leaders.
+  private var mirroredSplits: [Int] = []
 
   init(header: HistoryHeader, netTick: Duration) {
     self.netTick = netTick
@@ -76,10 +80,39 @@ struct ObservedIncidents: Sendable {
       return
     default: return
     }
-    update(to: conditions(at: now, planned), at: now, planned)
+    let (found, missed) = conditions(at: now, planned)
+    update(to: found, at: now, planned)
+    for (condition, place) in open where condition.effect == .linkCut {
+      if condition.isReported || missed.contains(where: { $0 == condition.node }) {
+        separations.insert(place)
+      }
+    }
   }
 
-  private func conditions(at now: Instant, _ planned: FaultEffects) -> [Condition] {
+  var openIncidents: [Incident] { open.map { incidents[$0.place] } }
+
+  /// The `planned` cuts, and the partitions that polls showed. A silent node or a second leader is
+  /// also seen during a failover, so it only prolongs a partition.
+  func partitions(including planned: [Incident]) -> [Incident] {
+    var found = planned + separations.sorted().map { incidents[$0] }
+    for (place, incident) in incidents.enumerated() where !separations.contains(place) {
+      guard incident.effect == .linkCut || mirroredSplits.contains(place),
+        found.contains(where: { $0.overlaps(from: incident.from, to: incident.from) })
+      else { continue }
+      found.append(incident)
+    }
+    return found
+  }
+
+  /// The earliest time of a change that a poll shows at `now`.
+  static func onset(seenAt now: Instant, in planned: FaultEffects) -> Instant {
+    let earliest = now.earlier(by: detection)
+    return max(earliest, cause(from: earliest, in: planned) ?? earliest)
+  }
+
+  private func conditions(at now: Instant, _ planned: FaultEffects) -> (
+    [Condition], missed: [NodeID]
+  ) {
     let current = planned.during(from: now, to: now)
     func isPlanned(_ effect: FaultEffect, on node: NodeID) -> Bool {
       current.contains { $0.effect == effect && $0.nodes.contains(node) }
@@ -113,7 +146,7 @@ struct ObservedIncidents: Sendable {
       Condition(effect: .linkCut, node: $0, isReported: true)
     }
     if isPartitioned, !isPolled { found.append(Condition(effect: .linkCut, isReported: true)) }
-    return found
+    return (found, missed)
   }
 
   /// One end of each link that a node reports as missing: the preferred end, or else the one with
@@ -166,13 +199,12 @@ struct ObservedIncidents: Sendable {
     if let place = splits.removeValue(forKey: queue) {
       incidents[place].end(at: now, settlingFor: PlannedIncidents.settlingTime)
     }
-    let earliest = now.earlier(by: Self.detection)
-    let cause = Self.cause(from: earliest, in: planned)
-    var incident = Incident(.leaderMoved, from: max(earliest, cause ?? earliest))
+    var incident = Incident(.leaderMoved, from: Self.onset(seenAt: now, in: planned))
     incident.queue = queue
     incident.queueTypes = types[queue].map { [$0] } ?? []
     if found.count > 1 {
       splits[queue] = incidents.count
+      if types[queue] == .mirrored { mirroredSplits.append(incidents.count) }
     } else {
       incident.verified = now...now
       incident.end(at: now, settlingFor: PlannedIncidents.settlingTime)

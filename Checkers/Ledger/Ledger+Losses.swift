@@ -1,0 +1,75 @@
+import Environment
+import Harness
+import Operations
+
+extension Ledger {
+  /// A lost message, and when it was in its queue.
+  private struct Loss {
+    var subject: Tally.Subject
+    var isRequeued: Bool
+    var publishedAt: Instant
+    /// When the loss was certain, if that was before a failure that could otherwise explain it.
+    var date: Instant?
+  }
+
+  /// Reports the messages that were never delivered, and then those that vanished after a requeue.
+  /// The witnesses decide whether a queue's losses are documented, so the first loss that nothing
+  /// explains always gets one.
+  mutating func reportLosses(_ tally: Tally, of place: Int, under effects: FaultEffects) {
+    if tally.lost.isEmpty, tally.dropped.isEmpty { return }
+    let queue = queues[place].description
+    let (proof, emptied) = emptiness(of: place)
+    var losses = datedLosses(tally, of: place, goneAt: proof, under: effects)
+    let failures = effects.only(Exemption.documentedLoss.causes, in: faults.scope(of: queue))
+    let needsCause = criteria.rules >= .causes && queue.kind == .mirrored
+    let causes = needsCause ? faults.mirrorFailures : nil
+    let unexplained = losses.indices.filter { index in
+      let (from, to) = (losses[index].publishedAt, losses[index].date ?? proof)
+      return !failures.occur(from: from, to: to)
+        || causes?.explainLoss(in: queue.id, publishedAt: from, goneBy: to) == false
+    }
+    if needsCause { queues[place].undocumentedLosses = unexplained.count }
+    let last = criteria.witnessLimit - 1
+    if let first = unexplained.first, last > 0, first > last,
+      criteria.rules >= (losses[first].isRequeued ? .causes : .effects)
+    {
+      losses.swapAt(last, first)
+    }
+    for loss in losses {
+      func witness(in ledger: borrowing Ledger) -> Witness {
+        let passed = loss.date.map { "later messages had overtaken it by \($0.text); " } ?? ""
+        return ledger.witness(
+          loss.subject, to: loss.date ?? proof,
+          loss.isRequeued
+            ? "was requeued, then disappeared without an ack; \(passed)\(emptied)"
+            : "was never delivered; \(passed)\(emptied)\(tally.lossDoubt)")
+      }
+      report(\.lost, of: place, witness)
+      if !loss.isRequeued { report(\.undelivered, of: place, witness) }
+    }
+  }
+
+  private func datedLosses(
+    _ tally: Tally, of place: Int, goneAt: Instant, under effects: FaultEffects
+  ) -> [Loss] {
+    let queue = queues[place].description
+    // A message that has left a queue with a dead-letter queue may be in that one.
+    let dates = (queue.deadLetters == nil ? overtakings : nil)?.dates(
+      of: place, in: messages,
+      under: effects.only(.disturbances, in: EffectScope(consumersOf: queue)))
+    let returns = overtakings?.lastReturns(of: Set(tally.dropped.map(\.slot))) ?? [:]
+    let lastFailure = effects.only(.failures).incidents.map(\.from).max() ?? .always
+    return [(tally.lost, false), (tally.dropped, true)].flatMap { subjects, isRequeued in
+      subjects.sorted { $0.operation < $1.operation }.map { subject in
+        let state = messages[subject.slot]
+        let queued = (isRequeued ? returns[subject.slot] : state.endedAt) ?? goneAt
+        let date =
+          dates?.departure(after: queued).flatMap { $0 < lastFailure ? $0 : nil }
+          ?? (isRequeued ? nil : lossDates?.date(confirmedAt: queued, in: queue))
+        return Loss(
+          subject: subject, isRequeued: isRequeued,
+          publishedAt: Instant(nanoseconds: state.invokedAt), date: date)
+      }
+    }
+  }
+}

@@ -1,0 +1,68 @@
+import Environment
+import Harness
+import Operations
+
+/// Dates losses from rules 5 on, so that a later failure cannot explain them.
+///
+/// A message was lost once a later one has been delivered while nothing failed: it was then neither
+/// ready, nor on its way to a consumer.
+struct Overtakings: Sendable {
+  /// The deliveries of one queue that date losses.
+  struct Dates {
+    /// Ascending in both members.
+    fileprivate var passages: [(publishedAt: Instant, passedAt: Instant)] = []
+
+    /// When a message that was in the queue at `instant` had left it; nil if nothing shows that.
+    func departure(after instant: Instant) -> Instant? {
+      let index = passages.firstPlace { $0.publishedAt <= instant }
+      return index < passages.count ? passages[index].passedAt : nil
+    }
+  }
+
+  /// How long a delivery or a requeue may take while nothing fails.
+  private static let transit = Duration.seconds(1)
+  /// How long the broker may take to requeue what it had sent to a lost or cancelled consumer.
+  private static let requeue = Duration.seconds(3)
+
+  /// When a consumer may have left deliveries unseen, in order.
+  private var interruptions: [Instant] = []
+  private var returns: [(slot: MessageSlot, at: Instant)] = []
+
+  @inline(__always)
+  mutating func observe(_ event: TimedEvent) {
+    switch event.event {
+    case .invoked(let invocation):
+      if case .cancel = invocation.action { interruptions.append(event.at) }
+    case .sessionLost, .completed(_, .info): interruptions.append(event.at)
+    default: break
+    }
+  }
+
+  mutating func noteReturn(of slot: MessageSlot, at now: Instant) { returns.append((slot, now)) }
+
+  /// When each of these requeued messages was last back in its queue.
+  func lastReturns(of slots: Set<MessageSlot>) -> [MessageSlot: Instant] {
+    if slots.isEmpty { return [:] }
+    return returns.reduce(into: [:]) {
+      if slots.contains($1.slot) { $0[$1.slot] = $1.at + Self.transit }
+    }
+  }
+
+  func dates(of queue: Int, in messages: MessageStore, under disturbances: FaultEffects) -> Dates {
+    var all: [(publishedAt: Instant, passedAt: Instant)] = []
+    messages.forEach { _, _, state in
+      guard Int(state.queue) == queue, let seen = state.seenAt else { return }
+      let passed = seen + Self.transit
+      let next = interruptions.firstPlace { $0 < seen.earlier(by: Self.requeue) }
+      if next < interruptions.count, interruptions[next] <= passed { return }
+      if disturbances.occur(from: seen, to: passed) { return }
+      all.append((Instant(nanoseconds: state.invokedAt), passed))
+    }
+    var dates = Dates()
+    for passage in all.sorted(by: { $0.passedAt < $1.passedAt })
+    where passage.publishedAt > dates.passages.last?.publishedAt ?? .always {
+      dates.passages.append(passage)
+    }
+    return dates
+  }
+}
