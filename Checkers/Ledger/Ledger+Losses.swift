@@ -8,6 +8,8 @@ extension Ledger {
     var subject: Tally.Subject
     var isRequeued: Bool
     var publishedAt: Instant
+    /// When it was confirmed or last requeued.
+    var queuedAt: Instant
     /// When the loss was certain, if that was before a failure that could otherwise explain it.
     var date: Instant?
   }
@@ -19,14 +21,17 @@ extension Ledger {
     if tally.lost.isEmpty, tally.dropped.isEmpty { return }
     let queue = queues[place].description
     let (proof, emptied) = emptiness(of: place)
-    var losses = datedLosses(tally, of: place, goneAt: proof, under: effects)
+    var losses = datedLosses(tally, of: place, goneAt: proof, under: faults.narrowDisturbances)
     let failures = effects.only(Exemption.documentedLoss.causes, in: faults.scope(of: queue))
     let needsCause = criteria.rules >= .causes && queue.kind == .mirrored
     let causes = needsCause ? faults.mirrorFailures : nil
+    let safe = causes?.map { replicatedUntil($0, in: place) } ?? []
     let unexplained = losses.indices.filter { index in
       let (from, to) = (losses[index].publishedAt, losses[index].date ?? proof)
+      let queued = losses[index].queuedAt
+      let reaching = causes.map { zip($0, safe).filter { $1 < queued }.map(\.0) }
       return !failures.occur(from: from, to: to)
-        || causes?.explainLoss(in: queue.id, publishedAt: from, goneBy: to) == false
+        || reaching?.explainLoss(in: queue.id, publishedAt: from, goneBy: to) == false
     }
     if needsCause { queues[place].undocumentedLosses = unexplained.count }
     let last = criteria.witnessLimit - 1
@@ -49,6 +54,24 @@ extension Ledger {
     }
   }
 
+  /// Each side of a partition has what was confirmed before it. If the newest of those messages
+  /// were delivered, the backlog survived, and the partition cannot have lost an older one.
+  private func replicatedUntil(_ failure: MirrorFailure, in place: Int) -> Instant {
+    guard failure.cause == .partition, queues[place].description.deadLetters == nil else {
+      return .always
+    }
+    let start = failure.from.earlier(by: .seconds(1))
+    var hasSurvivor = false
+    messages.forEach { _, _, state in
+      if Int(state.queue) == place, state.invokedAt >= start.nanoseconds, state.end == .confirmed,
+        state.endedAt ?? .never < failure.from, state.flags.contains(.seen)
+      {
+        hasSurvivor = true
+      }
+    }
+    return hasSurvivor ? start : .always
+  }
+
   private func datedLosses(
     _ tally: Tally, of place: Int, goneAt: Instant, under effects: FaultEffects
   ) -> [Loss] {
@@ -58,7 +81,9 @@ extension Ledger {
       of: place, in: messages,
       under: effects.only(.disturbances, in: EffectScope(consumersOf: queue)))
     let returns = overtakings?.lastReturns(of: Set(tally.dropped.map(\.slot))) ?? [:]
-    let lastFailure = effects.only(.failures).incidents.map(\.from).max() ?? .always
+    let lastFailure: Instant =
+      overtakings?.hasHostOutage == true
+      ? .never : effects.only(.failures).incidents.map(\.from).max() ?? .always
     return [(tally.lost, false), (tally.dropped, true)].flatMap { subjects, isRequeued in
       subjects.sorted { $0.operation < $1.operation }.map { subject in
         let state = messages[subject.slot]
@@ -68,7 +93,7 @@ extension Ledger {
           ?? (isRequeued ? nil : lossDates?.date(confirmedAt: queued, in: queue))
         return Loss(
           subject: subject, isRequeued: isRequeued,
-          publishedAt: Instant(nanoseconds: state.invokedAt), date: date)
+          publishedAt: Instant(nanoseconds: state.invokedAt), queuedAt: queued, date: date)
       }
     }
   }

@@ -26,6 +26,8 @@ struct Overtakings: Sendable {
 
   /// When a consumer may have left deliveries unseen, in order.
   private var interruptions: [Instant] = []
+  /// Whether a host failed, which can explain only the losses that were not certain by then.
+  private(set) var hasHostOutage = false
   private var returns: [(slot: MessageSlot, at: Instant)] = []
 
   @inline(__always)
@@ -34,6 +36,7 @@ struct Overtakings: Sendable {
     case .invoked(let invocation):
       if case .cancel = invocation.action { interruptions.append(event.at) }
     case .sessionLost, .completed(_, .info): interruptions.append(event.at)
+    case .watched(let watch): if !watch.hostOutages.isEmpty { hasHostOutage = true }
     default: break
     }
   }

@@ -6,17 +6,19 @@
 
 import json
 import random
+import re
+import shutil
 import sys
 import time
 
-from ssh_lab import HOME, HOSTS, ROOT, Lab, enter_namespaces, finish, wait_for
+from ssh_lab import HOME, HOSTS, ROOT, USER_ID, Lab, enter_namespaces, finish, wait_for
 
 CRASH = """
 name: short
 summary: Kill a node and start it.
 tail: {tail}
 steps:
-  - {{at: 2s, fault: kill, target: n1}}
+  - {{at: 3s, fault: kill, target: n1}}
   - {{after: 2s, fault: start, target: n1}}
 """
 PARTITION = """
@@ -160,6 +162,23 @@ def full_disk(lab):
     assert "host mq3" in lab.run("stoat check runs/latest/history.stoat", 2)
 
 
+def meddling(lab):
+    """The node of mq2 is killed, loses its files, or freezes with all the user's processes."""
+    processes = f"$(ps -u {USER_ID} -o pid=)"
+    for accident in [
+        f"kill -KILL $(ps -u {USER_ID} -o pid= -o args= | awk '/node[.]json/ {{print $1}}')",
+        "rm -r /var/tmp/stoat-*/stoat-*/network",
+        f"kill -STOP {processes}; sleep 7; kill -CONT {processes}",
+    ]:
+        describe()
+        shutil.rmtree(HOME / "runs", ignore_errors=True)
+        run = lab.start(COMPARE)
+        await_load()
+        time.sleep(1)
+        lab.on("mq2", accident)
+        assert re.search("The test could not run: .* host mq2", finish(run, 2))
+
+
 def tutorial(lab):
     lab.run(f"{ROOT}/checkout/scripts/test/tutorials --rabbitmq --stoat {ROOT}/bin/stoat night")
     lab.assert_clean()
@@ -214,6 +233,6 @@ def generated(lab, seed, system):
 
 if __name__ == "__main__":
     enter_namespaces()
-    cases = [doctor, unreachable, reboot, sshd, late, full_disk, tutorial, generated]
+    cases = [doctor, unreachable, reboot, sshd, late, full_disk, meddling, tutorial, generated]
     {case.__name__: case for case in cases}[sys.argv[2]](Lab(sys.argv[1]), *sys.argv[3:])
     print("ok:", sys.argv[2])

@@ -139,6 +139,8 @@ struct Heal: AsyncParsableCommand {
     if healed == 0, !names.isEmpty {
       let count = Readable.counted(names.count, "run directory", "run directories")
       Terminal.say("nothing to undo in \(count)")
+    } else if healed == 0, !others.isEmpty {
+      Terminal.say("nothing to undo on \(Readable.list(others.map(\.host.name)))")
     }
   }
 
@@ -157,7 +159,7 @@ struct Heal: AsyncParsableCommand {
         throw CommandFailure.usage(
           "cannot look for runs in \(place): \(String(cString: strerror(code)))")
       }
-      Terminal.say("nothing to undo: there is no \(place). \(Self.advice)")
+      if !namesHosts { Terminal.say("nothing to undo: there is no \(place). \(Self.advice)") }
       return []
     }
     // `latest` is a link to one of the others.
@@ -176,9 +178,13 @@ struct Heal: AsyncParsableCommand {
     let runs = candidates.filter { name in
       Paths.isDirectory(name) && Paths.readableEntries(of: name).map(Self.isRun) ?? true
     }
-    if runs.isEmpty { Terminal.say("nothing to undo: no run is in \(place). \(Self.advice)") }
+    if runs.isEmpty, !namesHosts {
+      Terminal.say("nothing to undo: no run is in \(place). \(Self.advice)")
+    }
     return runs
   }
+
+  private var namesHosts: Bool { hosts.hosts ?? hosts.host != nil }
 
   private static let usualDirectory = "runs"
   private static let advice =

@@ -11,14 +11,18 @@ package struct HostProbe: Hashable, Sendable {
   package var freeBytes: Int?
   /// The addresses whose kernel accepted or refused a connection.
   package var reached: [String]
+  /// How many of its agent's daemons someone else has killed so far.
+  package var foreignKills: Int
 
-  package init(freeBytes: Int?, reached: [String]) {
+  package init(freeBytes: Int?, reached: [String], foreignKills: Int) {
+    self.foreignKills = foreignKills
     self.freeBytes = freeBytes
     self.reached = reached
   }
 
   /// Probes from this machine. Nothing has to listen on the port.
   package init(directory: String, addresses: [String], port: Int) async {
+    foreignKills = ForeignKills.count
     freeBytes = LocalHost().freeBytes(at: directory)
     reached = await withTaskGroup(of: String?.self) { group in
       for address in addresses {

@@ -57,8 +57,7 @@ extension LocalHost {
     guard let bootID else { return .unreadable("cannot read this machine's boot ID") }
     guard status.startTicks == identity.startTicks, bootID == identity.bootID else { return .gone }
     guard status.isOver else { return .there(status) }
-    return status.parent == getpid() && waitpid(identity.pid, nil, WNOHANG) == 0
-      ? .there(status) : .gone
+    return status.parent == getpid() && !ForeignKills.reap(identity.pid) ? .there(status) : .gone
   }
 
   /// Whether the process stands still after SIGSTOP; nil if it does not run.
@@ -76,7 +75,8 @@ extension LocalHost {
     let descriptor = stoat_process_descriptor(identity.pid, 0)
     guard descriptor >= 0 else { return false }
     defer { close(descriptor) }
-    guard case .there = look(at: identity) else { return false }
+    guard case .there(let status) = look(at: identity) else { return false }
+    if signal == SIGKILL, status.parent == getpid() { ForeignKills.exempt(identity.pid) }
     return stoat_send_signal(descriptor, signal) == 0
   }
 

@@ -35,14 +35,17 @@ package final class SSHSession: Sendable {
   ) async throws(SystemFailure) -> SSHSession {
     let limit = StepLimit(timeout)
     var session: SSHSession?
-    for settings in try await route(to: destination, options, limit) {
+    let hops = try await route(to: destination, options, limit)
+    for (index, settings) in hops.enumerated() {
       let last = session
       do throws(SystemFailure) {
         session = try await Login(settings: settings, options: options, limit: limit)
           .open(via: last)
       } catch {
         await last?.close()
-        throw error
+        var failure = error
+        if index < hops.count - 1 { failure.description = "at the jump host: \(error)" }
+        throw failure
       }
     }
     guard let session else { throw SystemFailure(.failed, "\(destination): no route to the host") }

@@ -5,8 +5,10 @@ import Testing
 
 /// Nights on three SSH hosts in namespaces; Tests/Programs/ssh_nights.py has the expectations.
 @Suite(.needs(.processes, .root)) struct HostAccidentTests {
-  /// They mostly wait, so three run at a time.
-  @Test(arguments: [["unreachable", "sshd", "late"], ["doctor", "reboot", "full_disk"]])
+  /// They mostly wait, so several run at a time.
+  @Test(arguments: [
+    ["unreachable", "sshd", "late"], ["doctor", "reboot", "full_disk", "meddling"],
+  ])
   func noAccidentIsBlamedOnTheBroker(accidents: [String]) async throws {
     let program = ProjectFiles.root + "/Tests/Programs/ssh_nights.py"
     try await withThrowingDiscardingTaskGroup { group in

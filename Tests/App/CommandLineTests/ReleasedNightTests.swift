@@ -42,6 +42,28 @@ import Testing
     #expect(template.contains("8084d46bda1e"), "\(template)")
   }
 
+  @Test(arguments: [
+    ("14fbb79a/signed.tar.gz", "text", "Night first"),
+    ("14fbb79a/signed.tar.gz", "matrix", "2 runs of"),
+    ("assessment-4.tar.gz", "text", "Assessment"), ("assessment-4.tar.gz", "table", "quorum"),
+    ("rehearsal-2.tar.gz", "text", "Rehearsal: "), ("rehearsal-2.tar.gz", "html", "<html"),
+  ])
+  func reportOpensEveryKindOfBundle(file: String, format: String, text: String) async throws {
+    let output = try await expectExit(0, "report", fixtures + "../" + file, "--format", format)
+    #expect(output.contains(text), "\(output)")
+  }
+
+  @Test(arguments: [
+    ("spoiled", "could not run: the disk was full on host mq2"), ("failing", "Unexplained"),
+  ])
+  func aNightOfRules5Opens(night: String, text: String) async throws {
+    try await unpack("../rules-5.tar.gz")
+    try await expectExit(0, "verify", "nights/nights/" + night)
+    try await expectExit(0, "nightly", "--store", "nights", "--rebuild")
+    let summary = LocalHost().readText(scratch.file("nights/nights/\(night)/summary.md"))
+    #expect(summary?.contains(text) == true)
+  }
+
   @Test func theExportsKeepTheirVerdicts() async throws {
     try await unpack("exports.tar.gz")
     try await expectExit(1, "check", "run.jsonl")

@@ -46,7 +46,7 @@ struct Samples {
         .marks(MarkSearch(directory: text(), tokens: list { $0.text() }, unseen: number())),
         .bytes(nil), .bytes(Blob(bytes())), .sum(nil), .sum(FileSum(bytes(), mode: 0o640)),
         .files([nil, file, nil]), .flag(true), .flag(false), .claim(draws.next()),
-        .probe(HostProbe(freeBytes: number(), reached: list { $0.text() })),
+        .probe(HostProbe(freeBytes: number(), reached: list { $0.text() }, foreignKills: number())),
       ]
   }
 

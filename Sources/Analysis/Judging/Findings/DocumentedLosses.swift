@@ -90,7 +90,7 @@ struct DocumentedLosses {
   }
 
   /// Whether a mirrored queue lost a message while no documented cause was at work.
-  private func lacksCause(_ guarantee: Guarantee, of queue: QueueResult) -> Bool {
+  func lacksCause(_ guarantee: Guarantee, of queue: QueueResult) -> Bool {
     guard queue.kind == .mirrored, let mirrorFailures else { return false }
     switch guarantee {
     case .atLeastOnce, .exactlyOnceEffect: return queue.undocumentedLosses > 0
@@ -101,11 +101,6 @@ struct DocumentedLosses {
     // Dead-lettering is documented to lose messages in any failover.
     default: return false
     }
-  }
-
-  /// Whether the run had a documented cause of loss, and the queue lost messages beyond it.
-  func areExceeded(_ guarantee: Guarantee, by queue: QueueResult) -> Bool {
-    mirrorFailures?.isEmpty == false && lacksCause(guarantee, of: queue)
   }
 
   /// Whether every violation of a guarantee by a queue is documented.

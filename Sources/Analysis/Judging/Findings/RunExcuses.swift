@@ -37,9 +37,9 @@ struct RunExcuses {
     if queues.isEmpty, run.kinds.contains(.mirrored) {
       return run.queues.allSatisfy { isNamed(.cleanLogs, of: $0) } ? .expectation : nil
     }
-    // An expected loss is that of the run's documented cause, and no other.
+    // An expectation predicts only the documented losses of mirrored queues.
     let guarantee = run.guarantees.first { $0.rawValue == signature.guarantee }
-    if let guarantee, queues.contains(where: { documented.areExceeded(guarantee, by: $0) }) {
+    if let guarantee, queues.contains(where: { documented.lacksCause(guarantee, of: $0) }) {
       return nil
     }
     if predictedVerdict(of: .run) == .invalid {

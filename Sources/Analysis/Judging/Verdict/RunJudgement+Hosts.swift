@@ -15,6 +15,7 @@ extension RunJudgement {
     if outages.isEmpty { return }
     let reason = Readable.printable(outages.summary)
     warnings.insert(RunWarning(.hostFailure, reason), at: 0)
+    let outages = outages.map(widenedByClusterEvents)
     for (place, queue) in queues.enumerated() {
       let mayDrop = plan.criteria.allowance(of: queue.description.id)?.canLose == true
       for (index, finding) in queue.findings.enumerated() where finding.judgement == .violated {
@@ -28,6 +29,23 @@ extension RunJudgement {
           exercises: finding.exercises)
       }
     }
+  }
+
+  /// The kernel of a frozen host still answers its peers, so only the nodes show that they lost it.
+  private func widenedByClusterEvents(_ outage: HostOutage) -> HostOutage {
+    let isNoticed =
+      timeline.omittedBrokerEvents > 0
+      || timeline.brokerEvents.contains { record in
+        let isChange =
+          record.event.kind == .partitioned
+          || record.event.kind == .leader
+            && timeline.effects?.only([.leaderMoved]).occur(from: record.at, to: record.at) == true
+        return isChange && outage.from <= record.at
+          && record.at <= (outage.to ?? .never) + FaultEffects.transit
+      }
+    var widened = outage
+    if outage.state == .unreachable, isNoticed { widened.state = .isolated }
+    return widened
   }
 
   /// Nothing repairs what an outage did to the cluster itself, such as a split brain.
@@ -46,7 +64,9 @@ extension HostOutage {
     let isConsistent = queue.kind == .quorum || state == .unreachable
     switch guarantee {
     case .integrity, .deliveryProtocol, .stateMachineSafety: return false
-    case .atLeastOnce: return mayDrop || !isConsistent
+    case .atLeastOnce:
+      // If each loss has a documented cause, the outage may have been that cause.
+      return mayDrop || !isConsistent || queue.kind == .mirrored && queue.undocumentedLosses == 0
     case .deadLetters, .stableOffsets, .noSkips: return state != .unreachable
     default: return true
     }

@@ -100,9 +100,12 @@ struct Headline {
         parts.append("\(name) \(share)")
         continue
       }
+      let unexplained = type.queues.reduce(0) { $0 + $1.undocumentedLosses }
+      let isMixed = unexplained > 0 && run.timeline.mirrorFailures?.isEmpty == false
+      let rest = isMixed ? " (\(Readable.count(unexplained)) without a documented cause)" : ""
       let first = violations.first { $0.isLoss && $0.kind == type.kind }
       let timing = first?.timing(among: run.faultSpans).map { ", the first published \($0)" }
-      parts.append("\(name) queues \(share) confirmed messages\(timing ?? "")")
+      parts.append("\(name) queues \(share) confirmed messages\(timing ?? "")\(rest)")
     }
     return parts.joined(separator: "; ")
   }

@@ -16,21 +16,26 @@ final class HostMonitor: Sendable {
     var silence: [String: Int] = [:]
     /// By host: `ReachedHost.unansweredCalls` when it was last compared.
     var unanswered: [String: Int]
+    /// By host: `HostProbe.foreignKills` at the last probe.
+    var kills: [String: Int] = [:]
     var hasFailedStep = false
     var isHopeless = false
   }
 
   private static let tick = Duration.seconds(1)
-  private static let silentTicks = 10
+  /// A host that freezes for longer can miss a net tick.
+  private static let silentTicks = 4
   /// How long a run waits for a host, so that it can still prove a loss.
   private static let patience = Duration.seconds(75)
 
   private let hosts: [ReachedHost]
+  private let nodesKillThemselves: Bool
   private let clock = MonotonicClock()
   private let state: Lock<State>
 
-  /// Without hosts, it does nothing.
-  init(_ hosts: [ReachedHost]) {
+  /// Without hosts, it does nothing. Nodes kill themselves at some failpoints.
+  init(_ hosts: [ReachedHost], nodesKillThemselves: Bool = false) {
+    self.nodesKillThemselves = nodesKillThemselves
     self.hosts = hosts
     let unanswered = hosts.reduce(into: [:]) { $0[$1.host.name] = $1.unansweredCalls }
     state = Lock(State(health: HostHealth(hosts: hosts.map(\.host.name)), unanswered: unanswered))
@@ -72,6 +77,7 @@ final class HostMonitor: Sendable {
       for host in hosts {
         group.addTask { await Self.everyTick { await self.probe(host) } }
         group.addTask { await Self.everyTick { await self.probePath(to: host) } }
+        group.addTask { await Self.everyTick { await self.probePaths(from: host) } }
       }
       group.addTask { await Self.everyTick(self.decide) }
       defer { group.cancelAll() }
@@ -118,25 +124,38 @@ final class HostMonitor: Sendable {
 
   private func probe(_ host: ReachedHost) async {
     let (name, start) = (host.host.name, clock.now())
-    let system = state.withLock { $0.system }
-    let peers = system == nil ? [] : hosts.filter { $0.address != host.address }
-    guard let found = try? await host.probe(peers, port: system?.nodeLayout.probePort ?? 0),
-      !Task.isCancelled
-    else { return }
-    var results: [HostHealth.Sign: Bool] = [.contact(name): true, .disk(name): !found.isDiskFull]
-    for peer in peers {
-      results[.path(.init(from: name, to: peer.host.name))] = found.reached.contains(peer.address)
-    }
-    if let relay = system?.processes.relay(on: name),
-      let process = try? await host.host.state(of: relay), system?.processes.relay(on: name) != nil
-    {
-      results[.processes(name)] = process != .over
-    }
-    noteUnansweredCalls()
-    state.withLock { [results] state in
+    guard let found = try? await host.probe() else { return }
+    let kills = state.withLock { state in
       state.silence[name] = 0
-      state.health.note(results, begunAt: start, at: clock.now())
+      return state.kills.updateValue(found.foreignKills, forKey: name) ?? .max
     }
+    var results: [HostHealth.Sign: Bool] = [.contact(name): true, .disk(name): !found.isDiskFull]
+    let wasKilled = found.foreignKills > kills && !nodesKillThemselves
+    results[.processes(name)] = wasKilled ? false : try? await isRunIntact(on: host)
+    noteUnansweredCalls()
+    state.withLock { [results] in $0.health.note(results, begunAt: start, at: clock.now()) }
+  }
+
+  /// Whether the run's proxy and its directory are still there.
+  private func isRunIntact(on host: ReachedHost) async throws -> Bool {
+    guard let system = state.withLock({ $0.system }),
+      let relay = system.processes.relay(on: host.host.name),
+      let place = hosts.firstIndex(where: { $0.host.name == host.host.name })
+    else { return true }
+    let process = try await host.host.state(of: relay)
+    let files = try await host.host.files(at: [system.nodeLayout.sites[place].networkDirectory])
+    // The teardown may have begun in the meantime.
+    return process != .over && files != [nil] || system.processes.relay(on: host.host.name) == nil
+  }
+
+  private func probePaths(from host: ReachedHost) async {
+    guard let port = state.withLock({ $0.system })?.nodeLayout.probePort else { return }
+    let (peers, start) = (hosts.filter { $0.address != host.address }, clock.now())
+    guard let found = try? await host.probe(peers, port: port) else { return }
+    let results: [HostHealth.Sign: Bool] = peers.reduce(into: [:]) {
+      $0[.path(.init(from: host.host.name, to: $1.host.name))] = found.reached.contains($1.address)
+    }
+    state.withLock { $0.health.note(results, begunAt: start, at: clock.now()) }
   }
 
   /// Clients connect directly, even if SSH goes through a jump host.

@@ -151,7 +151,8 @@ package final class RunWorker: Sendable {
       await hosts?.close()
       throw CancellationError()
     }
-    let monitor = HostMonitor(hosts?.hosts ?? [])
+    let monitor = HostMonitor(
+      hosts?.hosts ?? [], nodesKillThemselves: spec.plan.schedule.hasFailpoints)
     let recording: Result<RecordedRun, any Error> = await monitor.watching {
       do {
         let system = try await preflight(spec, on: hosts)

@@ -60,7 +60,8 @@ extension NightComparison {
     let remote = hosts.compactMap(\.self)
     var places = hosts.contains(nil) ? ["one machine"] : []
     if !remote.isEmpty { places.append(Readable.shortened(remote.joined(separator: ", "), to: 80)) }
-    var text = "Tested " + Readable.list(entries.map(\.systemName).uniqued())
+    let verb = entries.contains { $0.totals.runs > 0 } ? "Tested " : "Tried to test "
+    var text = verb + Readable.list(entries.map(\.systemName).uniqued())
     if !places.isEmpty { text += " on " + Readable.list(places) }
     if !faults.isEmpty { text += " (faults: \(faults.joined(separator: ", ")))" }
     let models = entries.filter { !$0.isRabbitMQ }.map(\.systemName).uniqued()

@@ -47,7 +47,7 @@ struct SummaryScreen {
     let others = FindingGroup.all(of: summary.findings.filter { !$0.failsNight })
     let body = [
       section("Failing", failing, showing: shown),
-      section("Other findings", others, showing: shown - failing.count), gaps, changes,
+      gaps, section("Other findings", others, showing: shown - failing.count), changes,
     ]
     return Document(
       title,

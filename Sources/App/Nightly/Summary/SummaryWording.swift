@@ -138,7 +138,9 @@ extension NightSummary {
     let inconclusive = cells.reduce(0) { $0 + $1.inconclusive }
     let share =
       inconclusive > 0 ? ", with " + Readable.counted(inconclusive, "inconclusive run") : ""
-    if !gaps.isEmpty { clauses.append("the night is incomplete" + share) }
+    if !gaps.isEmpty, !isUntested || !failing.isEmpty {
+      clauses.append("the night is incomplete" + share)
+    }
     return Readable.sentence(clauses.joined(separator: "; ")) + "."
   }
 }

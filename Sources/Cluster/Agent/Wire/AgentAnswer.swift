@@ -43,7 +43,8 @@ extension AgentAnswer: WireValue {
     case .files(let files): bytes.put(choice: 11, files)
     case .flag(let flag): bytes.put(choice: 12, flag)
     case .claim(let claim): bytes.put(choice: 13, claim)
-    case .probe(let probe): bytes.put(choice: 14, probe.freeBytes, probe.reached)
+    case .probe(let probe):
+      bytes.put(choice: 14, probe.freeBytes, probe.reached, probe.foreignKills)
     }
   }
 
@@ -63,7 +64,11 @@ extension AgentAnswer: WireValue {
     case 11: self = .files(try reader.next())
     case 12: self = .flag(try reader.next())
     case 13: self = .claim(try reader.next())
-    default: self = .probe(HostProbe(freeBytes: try reader.next(), reached: try reader.next()))
+    default:
+      self = .probe(
+        HostProbe(
+          freeBytes: try reader.next(), reached: try reader.next(), foreignKills: try reader.next())
+      )
     }
   }
 }

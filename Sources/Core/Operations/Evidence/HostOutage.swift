@@ -8,7 +8,7 @@ package struct HostOutage: Hashable, Sendable {
     case unreachable
     /// Other hosts could not reach it either, or could not be asked.
     case isolated
-    /// The run's processes on it ended, as in a reboot.
+    /// Someone else ended the run's processes or removed its files, as in a reboot.
     case reset
     case diskFull = "disk-full"
   }
@@ -35,14 +35,15 @@ extension [HostOutage] {
   /// Each cause once, with its hosts: `lost contact with hosts mq2, mq3`. A host appears only under
   /// its most specific cause.
   package var summary: String {
-    let causes: [(states: [HostOutage.State], text: (String) -> String)] = [
-      ([.diskFull], { "the disk was full on \($0)" }),
-      ([.reset], { "a reboot or another user ended the run's processes on \($0)" }),
-      ([.unreachable, .isolated], { "lost contact with \($0)" }),
+    let causes: [(state: HostOutage.State, text: (String) -> String)] = [
+      (.diskFull, { "the disk was full on \($0)" }),
+      (.reset, { "the run lost processes or files on \($0), as in a reboot" }),
+      (.unreachable, { "lost contact with \($0)" }),
+      (.isolated, { "the network failed at \($0)" }),
     ]
     var named: Set<String> = []
-    return causes.compactMap { states, text in
-      let hosts = filter { states.contains($0.state) && named.insert($0.host).inserted }.map(\.host)
+    return causes.compactMap { state, text in
+      let hosts = filter { $0.state == state && named.insert($0.host).inserted }.map(\.host)
       if hosts.isEmpty { return nil }
       return text((hosts.count == 1 ? "host " : "hosts ") + hosts.sorted().joined(separator: ", "))
     }.joined(separator: "; ")

@@ -39,8 +39,8 @@ import Testing
   private var calls: [String] { (host.readText(scratch.file("calls")) ?? "").textLines }
 
   @discardableResult
-  private func submit(shards: Int = 3) async throws -> String {
-    let slurm = try Slurm(options: ["--time=5"], environment: ["PATH": scratch.path])
+  private func submit(shards: Int = 3, options: [String] = ["--time=5"]) async throws -> String {
+    let slurm = try Slurm(options: options, environment: ["PATH": scratch.path])
     let submission = SlurmSubmission(
       program: "/bin/echo", file: "/a `b`.yaml", arguments: ["--jobs", "2"], shards: shards,
       slurm: slurm)
@@ -89,6 +89,16 @@ import Testing
     try end(shard: 2)
     #expect(try await submit().contains("job 41") == false)
     #expect(calls.last?.contains("--dependency") == false)
+  }
+
+  @Test(arguments: [
+    ["--clusters=two"], ["-M", "two"], ["-Mtwo"], ["--cluster=one", "--clusters", "two"],
+  ])
+  func everyCommandAsksTheChosenCluster(options: [String]) async throws {
+    try scratch.write("full", "")
+    await #expect(throws: CommandFailure.self) { try await submit(options: options) }
+    #expect(calls.first?.hasPrefix("squeue --clusters=two ") == true)
+    #expect(calls.last == "scancel --clusters=two 41")
   }
 
   @Test func activeJobsRefuseASubmission() async throws {

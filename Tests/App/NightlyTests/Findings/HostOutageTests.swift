@@ -20,14 +20,16 @@ import Testing
     var run = try EditedRun(.quorum, Self.crash)
     run.addOutage(state, 2...8)
     #expect(try run.result().verdict == .unknown && run.result().run.doubts.count == 1)
-    #expect(try run.result().hostFailure?.hasSuffix("host mq2") == true)
+    #expect(try run.result().hostFailure?.contains("host mq2") == true)
     run.lose(at: 4)
     #expect(try run.result().verdict == .invalid)
   }
 
   @Test(arguments: [
     (HostOutage.State.isolated, 2...8, Verdict.unknown), (.isolated, 13...15, .invalid),
-    (.unreachable, 2...8, .invalid),
+    (.unreachable, 2...4, .invalid),
+    // The leader changes at 10 s, as it would if the host had frozen.
+    (.unreachable, 2...11, .unknown),
   ])
   func aMirroredLossNeedsAnOutageBetweenNodes(
     state: HostOutage.State, seconds: ClosedRange<Int>, verdict: Verdict

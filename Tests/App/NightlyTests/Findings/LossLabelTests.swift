@@ -58,6 +58,40 @@ import Testing
     #expect(try RunFindings(run.result(), for: .assessment).verdict == .invalid)
   }
 
+  @Test(arguments: [6, 16]) func aLaterPartitionDoesNotExplainABadPromotion(pause: Int) throws {
+    let yaml = """
+      tail: 3s
+      steps:
+        - {at: 4s, fault: kill-host, target: n1}
+        - {after: 9s, fault: start, target: n1}
+        - {after: \(pause)s, fault: isolate, target: n2}
+        - {after: 12s, fault: heal}
+        - {after: 1s, fault: kill, target: n2}
+        - {after: 1s, fault: start, target: n2}
+      """
+    for bug in [nil, "M15"] {
+      let result = try EditedRun(.mirrored, bug: bug, yaml).result()
+      #expect(RunFindings(result, for: .assessment).verdict == (bug == nil ? .valid : .invalid))
+    }
+  }
+
+  @Test func aPartitionDoesNotExplainAGapInTheBacklogThatItSpared() throws {
+    var run = try EditedRun(
+      .mirrored, "workload: {name: queue, set: {hold: 2s}}\n" + Self.twoPartitions)
+    #expect(try run.result().run.queues[0].undocumentedLosses == 0)
+    let planted = run.lose(at: 5)
+    #expect(try run.result().run.queues[0].undocumentedLosses == planted)
+  }
+
+  @Test func aCutThatNoNodeCanNoticeIsNoPartition() throws {
+    let steps = "[{at: 5s, fault: isolate, target: n3}, {at: 6s, fault: heal}]"
+    var run = try EditedRun(.mirrored, "tail: 5s\nsteps: " + steps)
+    run.lose(at: 5)
+    var result = try run.result()
+    result.expectation = try Expectation(parsing: "mirrored:lost>0")
+    #expect(RunFindings(result, for: .test(isExpectationExplicit: true)).verdict == .invalid)
+  }
+
   /// The truth is the simulator's attribution, which reads the nodes' states and not the history.
   @Test(.needs(.time)) func generatedLossesAgreeWithTheSimulator() throws {
     var (documented, caught, planted) = (0, 0, 0)

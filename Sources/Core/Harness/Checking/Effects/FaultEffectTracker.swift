@@ -57,8 +57,9 @@ package struct FaultEffectTracker: Sendable {
   package var mirrorFailures: [MirrorFailure]? {
     guard let mirrors else { return nil }
     let cuts = FaultEffects(planned.incidents + unrecorded).only([.linkCut, .unrecordedCut])
+      .incidents.filter { !isPolled || mayDisconnect($0) }
     var partitions: [MirrorFailure] = []
-    for cut in observed.partitions(including: cuts.incidents).sorted(by: { $0.from < $1.from }) {
+    for cut in observed.partitions(including: cuts).sorted(by: { $0.from < $1.from }) {
       // Polls show it if the nodes notice a cut only after its end.
       let end = isPolled ? cut.ended + PlannedIncidents.settlingTime : cut.settled
       if let last = partitions.last?.lastPublish, cut.from <= last {
@@ -68,6 +69,12 @@ package struct FaultEffectTracker: Sendable {
       }
     }
     return partitions + mirrors.failures
+  }
+
+  /// Nodes bear silence for most of a net tick. A reset takes no time, and disconnects them at once.
+  private func mayDisconnect(_ cut: Incident) -> Bool {
+    let isReset = cut.verified.map { $0.lowerBound == $0.upperBound } ?? false
+    return isReset || cut.ended >= cut.from + plan.cluster.netTick / 2
   }
 
   /// Whether the history shows what the nodes did. If not, any of them may have failed unseen.
@@ -86,8 +93,21 @@ package struct FaultEffectTracker: Sendable {
       .filter { effects.contains($0.effect) && scope.includes($0) }.map(\.settled).max() ?? .always
   }
 
-  package var effects: FaultEffects {
-    var all = planned.incidents + observed.incidents + unrecorded
+  package var effects: FaultEffects { effects(observing: observed.incidents) }
+
+  /// The disturbances as narrowly as the polls allow, to tell which failure preceded a loss.
+  package var narrowDisturbances: FaultEffects {
+    var narrow = effects(observing: observed.attributed).only(.disturbances)
+    for (index, incident) in narrow.incidents.enumerated() where isPolled {
+      // Once a node or a leader is back, the queue has requeued what its consumers held.
+      guard [.nodeStopped, .leaderMoved].contains(incident.effect) else { continue }
+      narrow.incidents[index].settled = min(incident.settled, incident.ended + .seconds(1))
+    }
+    return narrow
+  }
+
+  private func effects(observing seen: [Incident]) -> FaultEffects {
+    var all = planned.incidents + seen + unrecorded
     all += all.compactMap(minorityFailures(among: all).restart)
     let isOnEveryNode = plan.queues.allSatisfy { $0.groupSize == 0 || $0.groupSize >= nodeCount }
     guard isOnEveryNode, !planned.hasChangedMembers else { return FaultEffects(all) }

@@ -50,6 +50,8 @@ struct ObservedIncidents: Sendable {
   private var separations: Set<Int> = []
   /// The incidents in which a mirrored queue had several leaders.
   private var mirroredSplits: [Int] = []
+  /// By incident: when the step began that was in force when a poll showed it.
+  private var directCauses: [Instant?] = []
 
   init(header: HistoryHeader, netTick: Duration) {
     self.netTick = netTick
@@ -59,6 +61,12 @@ struct ObservedIncidents: Sendable {
 
   /// `planned` are the incidents of the steps so far.
   mutating func observe(_ event: BrokerEvent, at now: Instant, planned: FaultEffects) {
+    defer {
+      directCauses += incidents[directCauses.count...].map { incident in
+        Self.cause(from: now, in: planned.only([incident.effect]))
+          ?? Self.cause(from: now, in: planned)
+      }
+    }
     switch event.kind {
     case .leader: return observeLeader(event, at: now, planned)
     case .nodeState, .nodeDown, .nodeUp:
@@ -89,11 +97,21 @@ struct ObservedIncidents: Sendable {
     }
   }
 
+  /// The incidents, each dated from the step that explains it rather than from any earlier one.
+  var attributed: [Incident] {
+    zip(incidents, directCauses).map { incident, cause in
+      var dated = incident
+      dated.from = max(incident.from, cause ?? .always)
+      return dated
+    }
+  }
+
   var openIncidents: [Incident] { open.map { incidents[$0.place] } }
 
   /// The `planned` cuts, and the partitions that polls showed. A silent node or a second leader is
   /// also seen during a failover, so it only prolongs a partition.
   func partitions(including planned: [Incident]) -> [Incident] {
+    let incidents = attributed
     var found = planned + separations.sorted().map { incidents[$0] }
     for (place, incident) in incidents.enumerated() where !separations.contains(place) {
       guard incident.effect == .linkCut || mirroredSplits.contains(place),
