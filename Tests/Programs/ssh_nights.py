@@ -165,8 +165,10 @@ def full_disk(lab):
 def meddling(lab):
     """The node of mq2 is killed, loses its files, or freezes with all the user's processes."""
     processes = f"$(ps -u {USER_ID} -o pid=)"
+    node = f"$(ps -u {USER_ID} -o pid= -o args= | awk '/node[.]json/ {{print $1}}')"
     for accident in [
-        f"kill -KILL $(ps -u {USER_ID} -o pid= -o args= | awk '/node[.]json/ {{print $1}}')",
+        f"kill -KILL {node}",
+        f"kill -TERM {node}",
         "rm -r /var/tmp/stoat-*/stoat-*/network",
         f"kill -STOP {processes}; sleep 7; kill -CONT {processes}",
     ]:

@@ -76,7 +76,9 @@ extension LocalHost {
     guard descriptor >= 0 else { return false }
     defer { close(descriptor) }
     guard case .there(let status) = look(at: identity) else { return false }
-    if signal == SIGKILL, status.parent == getpid() { ForeignKills.exempt(identity.pid) }
+    if signal == SIGKILL || signal == SIGTERM, status.parent == getpid() {
+      ForeignKills.exempt(identity.pid)
+    }
     return stoat_send_signal(descriptor, signal) == 0
   }
 

@@ -42,6 +42,10 @@ import Testing
     (crash.nodes, crash.queueTypes, crash.queue) = ([NodeID(1)], [.quorum], QueueID(0))
     (crash.ended, crash.settled, crash.verified) = (.zero, .zero, Instant.zero ... .zero)
     result.run.timeline.effects = FaultEffects([crash])
+    result.run.timeline.mirrorFailures = MirrorFailure.Cause.allCases.map {
+      MirrorFailure($0, of: QueueID(0), from: .zero, lastPublish: .zero)
+    }
+    result.run.queues[0].findings[0].undocumentedLosses = 1
     let time = Duration.milliseconds(3)
     let times = LatencyPercentiles(
       count: 1, p50: time, p90: time, p95: time, p99: time, p999: time, max: time)

@@ -63,13 +63,7 @@ import Testing
         .endRelay(socket: "/r", host: "h2"),
       ], on: [one])
     #expect(outcome.done == [])
-    let end = " was skipped: it is on the host h2; add --hosts or --host"
-    #expect(
-      outcome.left == [
-        "any process with the run ID run\(end)", "n2 (process 1000)\(end)",
-        "n2 (process 1000, paused)\(end)", "the partition in the TCP proxy at /r\(end)",
-        "the TCP proxy at /r\(end)",
-      ])
+    #expect(outcome.left.isEmpty && outcome.skippedHosts == ["h2"])
     #expect(one.running == [first])
     #expect(two.running == [second])
     #expect(one.signals.isEmpty)

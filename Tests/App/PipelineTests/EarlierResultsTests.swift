@@ -171,6 +171,7 @@ struct EarlierResultsTests {
     var result = try CheckedHistory(ofDirectory: directory.path, requeuePolicy: policy).result
     result.rules = .possibility
     result.run.judgement.timeline.effects = nil
+    result.run.judgement.timeline.mirrorFailures = nil
     for index in result.run.queues[0].findings.indices {
       result.run.queues[0].findings[index].exemptions = []
     }

@@ -15,11 +15,14 @@ extension RunJudgement {
     if outages.isEmpty { return }
     let reason = Readable.printable(outages.summary)
     warnings.insert(RunWarning(.hostFailure, reason), at: 0)
-    let outages = outages.map(widenedByClusterEvents)
+    let widened = outages.map(widenedByClusterEvents)
     for (place, queue) in queues.enumerated() {
       let mayDrop = plan.criteria.allowance(of: queue.description.id)?.canLose == true
       for (index, finding) in queue.findings.enumerated() where finding.judgement == .violated {
-        let causes = outages.filter { $0.mayViolate(finding.guarantee, of: queue, mayDrop) }
+        // The ledger has looked for a partition at the time of each mirrored loss.
+        let causes = (finding.undocumentedLosses > 0 ? outages : widened).filter {
+          $0.mayViolate(finding.guarantee, of: queue, mayDrop)
+        }
         let proven = finding.witnesses.filter { witness in
           !causes.contains { Self.reaches($0, witness) }
         }

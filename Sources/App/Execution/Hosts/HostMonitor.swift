@@ -29,13 +29,13 @@ final class HostMonitor: Sendable {
   private static let patience = Duration.seconds(75)
 
   private let hosts: [ReachedHost]
-  private let nodesKillThemselves: Bool
+  private let faultsEndNodes: Bool
   private let clock = MonotonicClock()
   private let state: Lock<State>
 
-  /// Without hosts, it does nothing. Nodes kill themselves at some failpoints.
-  init(_ hosts: [ReachedHost], nodesKillThemselves: Bool = false) {
-    self.nodesKillThemselves = nodesKillThemselves
+  /// Without hosts, it does nothing. Failpoints and disk faults end nodes without a signal.
+  init(_ hosts: [ReachedHost], faultsEndNodes: Bool = false) {
+    self.faultsEndNodes = faultsEndNodes
     self.hosts = hosts
     let unanswered = hosts.reduce(into: [:]) { $0[$1.host.name] = $1.unansweredCalls }
     state = Lock(State(health: HostHealth(hosts: hosts.map(\.host.name)), unanswered: unanswered))
@@ -130,7 +130,7 @@ final class HostMonitor: Sendable {
       return state.kills.updateValue(found.foreignKills, forKey: name) ?? .max
     }
     var results: [HostHealth.Sign: Bool] = [.contact(name): true, .disk(name): !found.isDiskFull]
-    let wasKilled = found.foreignKills > kills && !nodesKillThemselves
+    let wasKilled = found.foreignKills > kills && !faultsEndNodes
     results[.processes(name)] = wasKilled ? false : try? await isRunIntact(on: host)
     noteUnansweredCalls()
     state.withLock { [results] in $0.health.note(results, begunAt: start, at: clock.now()) }

@@ -151,8 +151,11 @@ package final class RunWorker: Sendable {
       await hosts?.close()
       throw CancellationError()
     }
+    let schedule = spec.plan.schedule
     let monitor = HostMonitor(
-      hosts?.hosts ?? [], nodesKillThemselves: spec.plan.schedule.hasFailpoints)
+      hosts?.hosts ?? [],
+      faultsEndNodes: schedule.hasFailpoints || schedule.needsFaultFileSystem
+        || schedule.steps.contains(where: \.fault.kind.damagesDisk))
     let recording: Result<RecordedRun, any Error> = await monitor.watching {
       do {
         let system = try await preflight(spec, on: hosts)

@@ -138,7 +138,7 @@ struct NightPage {
       return summary.canary == .detected ? .passed : .failing
     }
     let isFailing = outcome.findings.contains { finding in
-      !finding.isExpected
+      !outcome.isExcused(finding)
         && !tracked.contains { $0.signature == finding.signature && $0.acceptance != nil }
     }
     if isFailing { return .failing }

@@ -44,7 +44,7 @@ struct AcceptanceHistory {
     -> AcceptedFinding.Origin
   {
     // Release 0.4.0 advised entries with these reasons.
-    if ["Documented behaviour", "Known bug"].contains(where: entry.reason.hasPrefix) {
+    if ["Documented behaviour", "Known bug"].contains(entry.reason) {
       return AcceptedFinding.Origin(hasExplained: true)
     }
     let stored = [entry.origin, origins[entry.pattern]].compactMap(\.self)

@@ -100,7 +100,8 @@ package struct FindingTracker {
     var clean = 0
     for record in records {
       guard let outcome = record.outcome else { continue }
-      if let found = outcome.findings.first(where: { $0.signature == signature }) {
+      if var found = outcome.findings.first(where: { $0.signature == signature }) {
+        found.isExpected = outcome.isExcused(found)
         seen.append((record: record, found: found))
       } else if outcome.inconclusive == nil, outcome.held.contains(signature.withoutCrashSite),
         outcome.hasControl || !signature.isControl
@@ -161,6 +162,8 @@ package struct FindingTracker {
     var reason = matching.first { !$0.isExpired(in: plan) }?.reason
     if reason == nil, entry.isExpected { reason = "the run's expectation allows it" }
     entry.finding.acceptance = reason
+    entry.finding.exceedsAcceptance =
+      matching.isEmpty && plan.accepted.contains { $0.matches(finding) }
     entry.finding.expiredAcceptance = reason == nil ? matching.compactMap(\.expires).max() : nil
   }
 

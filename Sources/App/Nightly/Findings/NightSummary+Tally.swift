@@ -103,7 +103,7 @@ extension NightSummary {
       tally.notRun = tally.planned - tally.finished - tally.errors
       tally.inconclusive = own.count { $0.isInconclusive }
       tally.failing = own.compactMap(\.outcome).count { outcome in
-        outcome.findings.contains { !$0.isExpected && failing.contains($0.signature) }
+        outcome.findings.contains { !outcome.isExcused($0) && failing.contains($0.signature) }
       }
       if tally.failing > 0 {
         tally.state = .failing

@@ -11,6 +11,12 @@ extension RunOutcome {
     explanations.first { $0.signature == signature }
   }
 
+  /// An expectation, like an entry without `cause`, may have been written for the documented loss
+  /// or known bug that an unexplained finding only resembles.
+  func isExcused(_ finding: RunFinding) -> Bool {
+    finding.isExpected && explanation(of: finding.signature)?.lead == nil
+  }
+
   /// Looks its findings up in the documented behaviour and the known bugs, for which it reads the
   /// run's directory.
   func explained(by result: CompareResult, in directory: String) -> RunOutcome {

@@ -41,6 +41,8 @@ package struct TrackedFinding: Hashable, Sendable {
   package var expiredAcceptance: String?
   /// False once enough runs have passed without it. Retention keeps the sightings of an open one.
   package var isOpen: Bool
+  /// Whether an `accepted` entry matches it, but not its cause.
+  package var exceedsAcceptance = false
 }
 
 /// A night's answer. Every output is rendered from it.

@@ -89,7 +89,10 @@ struct FindingAdvice {
         "Accept it, so that nights pass. Add this to \"accepted\" in the nightly file"
       }
     let expiry = finding.expiredAcceptance.map { "Its acceptance expired on \($0). " } ?? ""
-    return expiry + text + ":"
+    let excess =
+      finding.exceedsAcceptance
+      ? "Its entry under \"accepted\" covers another cause; \"cause: any\" would cover all. " : ""
+    return expiry + excess + text + ":"
   }
 
   /// A shell command, or the entries for the nightly file.

@@ -13,12 +13,14 @@ import Testing
     var tracker = FindingTracker()
     var cell = sampleCell("losing")
     var count = 0
+    var isExpected = false
 
     mutating func add(_ kind: Kind, lead: String? = nil, accepting entries: AcceptedFinding...)
       -> NightSummary
     {
       count += 1
       var record = sampleRecord(cell, seed: 1, findings: [sampleLoss])
+      record.outcome?.findings[0].isExpected = isExpected
       record.outcome?.explanations = [
         FindingExplanation(signature: sampleLoss.signature, kind: kind, sentence: "", lead: lead)
       ]
@@ -45,7 +47,7 @@ import Testing
   @Test(
     arguments: [
       ("Documented behaviour", nil, 1), ("Known bug", nil, 1), ("Ours.", "ra#508", 1),
-      ("Ours.", nil, 0),
+      ("Ours.", nil, 0), ("Known bug, our ticket 412", nil, 0),
     ] as [(String, String?, Int32)])
   func aNewStoreDoesNotWidenAnEntry(reason: String, lead: String?, exitCode: Int32) {
     var nights = Nights()
@@ -63,6 +65,13 @@ import Testing
     var nights = Nights()
     let entry = AcceptedFinding(queueType: .mirrored, reason: "Ours.", cause: cause)
     #expect(Kind.allCases.filter { nights.add($0, accepting: entry).exitCode == 0 } == covered)
+  }
+
+  @Test(arguments: [(nil, 0), ("ra#508", 1)] as [(String?, Int32)])
+  func anExpectationDoesNotCoverANearMatch(lead: String?, exitCode: Int32) {
+    var nights = Nights(isExpected: true)
+    let summary = nights.add(.unexplained, lead: lead)
+    #expect(summary.exitCode == exitCode && summary.cells[0].failing == exitCode)
   }
 
   @Test func anUnexplainedLossAfterDocumentedOnesIsFirstSeenTonight() {

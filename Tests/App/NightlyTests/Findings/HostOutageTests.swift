@@ -28,8 +28,8 @@ import Testing
   @Test(arguments: [
     (HostOutage.State.isolated, 2...8, Verdict.unknown), (.isolated, 13...15, .invalid),
     (.unreachable, 2...4, .invalid),
-    // The leader changes at 10 s, as it would if the host had frozen.
-    (.unreachable, 2...11, .unknown),
+    // The planned failover at 10 s is no sign of a partition.
+    (.unreachable, 2...11, .invalid),
   ])
   func aMirroredLossNeedsAnOutageBetweenNodes(
     state: HostOutage.State, seconds: ClosedRange<Int>, verdict: Verdict

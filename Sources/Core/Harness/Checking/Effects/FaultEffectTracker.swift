@@ -71,7 +71,7 @@ package struct FaultEffectTracker: Sendable {
     return partitions + mirrors.failures
   }
 
-  /// Nodes bear silence for most of a net tick. A reset takes no time, and disconnects them at once.
+  /// Nodes bear silence for most of a net tick. A reset disconnects them at once.
   private func mayDisconnect(_ cut: Incident) -> Bool {
     let isReset = cut.verified.map { $0.lowerBound == $0.upperBound } ?? false
     return isReset || cut.ended >= cut.from + plan.cluster.netTick / 2
