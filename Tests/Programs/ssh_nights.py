@@ -125,7 +125,8 @@ def sshd(lab):
     output = finish(night, 2)
     assert "The test could not run" in output and "host mq2" in output
     assert not summary()["findings"]
-    assert len(lab.leftovers("mq2")) > 2 and lab.leftovers("mq1") == kept
+    assert len(lab.run_directories("mq2")) == 2
+    assert lab.leftovers("mq1") == kept, lab.leftovers("mq1")
     assert "host mq2: no connection" in lab.run("stoat heal --hosts hosts.yaml", 69)
     assert not lab.leftovers("mq1")
     lab.start_sshd("mq2")

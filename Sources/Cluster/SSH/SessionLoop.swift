@@ -147,7 +147,7 @@ final class SessionLoop {
           SystemFailure(
             .unavailable, "\(wire.place) refused TCP forwarding: \(reason)",
             // 2 is SSH_OPEN_CONNECT_FAILED: the jump host cannot reach the target.
-            isTemporary: reason.contains("error(2)")))
+            isTemporary: reason.contains("error (2)")))
       } else if pumps.contains(where: { $0.phase != .opening }) {
         queue.append(pump.order)
       } else if !pumps.isEmpty || lastEnd.map({ clock.now() - $0 < Self.afterlife }) == true {

@@ -43,10 +43,10 @@ import Testing
   }
 
   @Test(arguments: [
-    ("14fbb79a/signed.tar.gz", "text", "Night first"),
+    ("14fbb79a/signed.tar.gz", "text", "Night first"), ("14fbb79a/signed.tar.gz", "html", "<html"),
     ("14fbb79a/signed.tar.gz", "matrix", "2 runs of"),
     ("assessment-4.tar.gz", "text", "Assessment"), ("assessment-4.tar.gz", "table", "quorum"),
-    ("rehearsal-2.tar.gz", "text", "Rehearsal: "), ("rehearsal-2.tar.gz", "html", "<html"),
+    ("rehearsal-2.tar.gz", "text", "Rehearsal: "), ("rehearsal-2.tar.gz", "json", "verdict"),
   ])
   func reportOpensEveryKindOfBundle(file: String, format: String, text: String) async throws {
     let output = try await expectExit(0, "report", fixtures + "../" + file, "--format", format)

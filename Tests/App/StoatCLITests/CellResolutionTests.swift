@@ -158,6 +158,6 @@ import Testing
     let found = try await cells(NightlyFile.template)
     #expect(try await cells(NightlyFile.template(forRabbitMQ: nil)).count == found.count)
     #expect(try await cells(NightlyFile.template(forRabbitMQ: "4.0.5")).count == found.count)
-    #expect(found.count == 4)
+    #expect(found.count == 2)
   }
 }

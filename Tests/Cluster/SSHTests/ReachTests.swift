@@ -165,6 +165,7 @@ struct JumpTests {
     second.stop()
     let down = await failure(of: inner, options, timeout: .seconds(60))
     #expect(down?.description.contains("127.0.0.1:\(first.port) refused TCP forward") == true)
+    #expect(down?.isTemporary == true)
     try first.writeKnownHosts(key: first.key)
     let changed = await failure(of: inner, options, timeout: .seconds(60))
     #expect(changed?.description.contains("127.0.0.1:\(first.port) has CHANGED") == true)

@@ -92,6 +92,17 @@ import Testing
     #expect(RunFindings(result, for: .test(isExpectationExplicit: true)).verdict == .invalid)
   }
 
+  /// With this seed, n3 has rejoined n1 but does not see n2 yet when n1 is killed.
+  @Test func aPartlyJoinedMirrorExplainsOnlyTheLossesOfItsFailover() throws {
+    let honest = try EditedRun(.mirrored, seed: 8, Self.drawnScenario(8, isMild: false))
+    #expect(try honest.result().run.queues[0].undocumentedLosses == 0)
+    for second in [2, 28] {
+      var run = honest
+      let planted = run.lose(at: second)
+      #expect(try planted > 0 && run.result().run.queues[0].undocumentedLosses == planted)
+    }
+  }
+
   /// The truth is the simulator's attribution, which reads the nodes' states and not the history.
   @Test(.needs(.time)) func generatedLossesAgreeWithTheSimulator() throws {
     var (documented, caught, planted) = (0, 0, 0)

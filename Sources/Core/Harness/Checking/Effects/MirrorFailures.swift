@@ -86,6 +86,18 @@ struct MirrorTracker: Sendable {
       let failed = current.filter(scope.includes).flatMap {
         $0.nodes.isEmpty ? nodes : Set($0.nodes)
       }
+      // A restarted mirror can rejoin the leader before it sees the other nodes. If the leader
+      // fails then, the survivors are partitioned and each promotes itself.
+      let queue = queues[index]
+      let losesLeader = failed.contains { queue.polled[$0] != nil && !queue.failed.contains($0) }
+      let hasPartlyJoinedMirror = observed.openIncidents.contains {
+        $0.effect == .nodeStopped && $0.verified?.lowerBound ?? now < now
+          && !queue.synchronised.isDisjoint(with: $0.nodes)
+      }
+      if losesLeader, hasPartlyJoinedMirror {
+        let end = now + PlannedIncidents.settlingTime
+        failures.append(MirrorFailure(.partition, of: queue.id, from: start, lastPublish: end))
+      }
       remove(failed, of: index, from: start, to: now)
     }
   }
