@@ -66,28 +66,34 @@ struct ReachTests {
   @Test("Nobody answers at all")
   func down() async throws {
     let (claim, port) = try claim()
+    await claim.release()
     // A listener whose queue is full drops what else comes, as a host that is down does.
-    let queue = (0..<8).map { _ in connection(port: port) }
+    let listener = makeSocket(port: port) { bind($0, $1, $2) }
+    #expect(listen(listener, 1) == 0)
+    let queue = (0..<8).map { _ in makeSocket(port: port) { connect($0, $1, $2) } }
     let failure = await failure(
       of: SSHDestination(host: Self.address, port: port), options, timeout: .milliseconds(300))
     #expect(failure?.kind == .timedOut)
     #expect(
       failure?.description.contains("no connection") == true, "\(String(describing: failure))")
-    for descriptor in queue { close(descriptor) }
-    await claim.release()
+    for descriptor in queue + [listener] { close(descriptor) }
   }
 
-  /// A connection that is begun, whatever comes of it.
-  private func connection(port: Int) -> Int32 {
+  /// A non-blocking socket, which `attach` binds or connects to the port.
+  private func makeSocket(
+    port: Int, _ attach: (Int32, UnsafePointer<sockaddr>, socklen_t) -> Int32
+  ) -> Int32 {
     let descriptor = socket(
       AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue), 0)
+    var one: Int32 = 1
+    setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &one, socklen_t(MemoryLayout<Int32>.size))
     var address = sockaddr_in()
     address.sin_family = sa_family_t(AF_INET)
     address.sin_port = in_port_t(port).bigEndian
     inet_pton(AF_INET, Self.address, &address.sin_addr)
     withUnsafePointer(to: &address) { pointer in
       pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-        _ = connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
+        _ = attach(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
       }
     }
     return descriptor
