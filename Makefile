@@ -115,6 +115,7 @@ soak: test-build
 	scripts/soak/shrink
 	scripts/soak/bug-reports
 	scripts/soak/traces
+	scripts/soak/mutants
 	scripts/soak/failpoints
 	scripts/soak/nightly
 	scripts/soak/accidents

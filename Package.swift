@@ -337,7 +337,8 @@ let targets: [Target] = [
     .shell, "Sources/App/RunFiles",
     [
       "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness",
-      "Applications", "Hosts", "RemoteHosts", "Store", "Linearizability", "Judging", "Program",
+      "Applications", "Checkers", "Hosts", "RemoteHosts", "Store", "Linearizability", "Judging",
+      "Program",
       "Planning",
     ], optimized: false),
   module(
@@ -669,7 +670,8 @@ let targets: [Target] = [
   tests(
     .unit, "Tests/App/OracleTests",
     [
-      "Environment", "Operations", "Harness", "ClientLogic", "Scenarios", "Running", "Workloads",
+      "Environment", "Operations", "Harness", "Checkers", "ClientLogic", "Scenarios", "Running",
+      "Workloads",
       "AMQP", "AMQPServer", "Hosts", "Raft", "Mirroring", "Broker", "Simulator", "Scans", "Judging",
       "Capabilities", "Planning", "Execution", "Generation", "Store", "RunFiles", "TestSupport",
       "TestNeeds",

@@ -67,7 +67,7 @@ package struct Availability: Checker {
     bound = criteria.unavailabilityBound
     witnessLimit = criteria.witnessLimit
     vacuity = VacuityGuard(criteria: criteria)
-    drops = PossibleDrops(criteria: criteria)
+    drops = PossibleDrops(header: header, criteria: criteria)
     nodes = header.queues.map { queue in
       header.nodes.filter { node in
         header.clients.contains {

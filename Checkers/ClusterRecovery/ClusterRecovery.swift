@@ -156,7 +156,7 @@ package struct ClusterRecovery: Checker {
       case .ignore: false
       }
     let maySplit =
-      criteria.rules >= .effects
+      criteria.rules.recordsEffects
       ? tracker.effects.only(Exemption.manualRecovery.causes).occur(from: .always)
       : faults.includes(where: \.maySplitCluster)
     let mayBePartitioned =

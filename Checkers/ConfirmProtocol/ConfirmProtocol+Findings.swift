@@ -21,7 +21,7 @@ extension ConfirmProtocol {
       let obstacles = effects.only(
         .disturbances + [.publishersBlocked],
         in: fanOuts.contains(queue.id)
-          ? .cluster : faults.scope(of: queue, from: [session.owner.node]))
+          ? .cluster : faults.model.scope(of: queue, from: [session.owner.node]))
       queues[session.queue].unanswered += unanswered.count
       for (sequence, entry) in unanswered {
         if entry.claimed != nil {
@@ -38,12 +38,8 @@ extension ConfirmProtocol {
     despite obstacles: FaultEffects
   ) {
     let due = entry.timedOutAt ?? entry.writtenAt + Self.patience
-    var isExcused = due.nanoseconds >= disturbance.from
-    var isUndisturbed = disturbance.isNone
-    if rules >= .effects {
-      isExcused = obstacles.occur(from: entry.writtenAt, to: due)
-      isUndisturbed = !obstacles.occur(from: entry.writtenAt)
-    }
+    let isExcused = obstacles.occur(from: entry.writtenAt, to: due)
+    let isUndisturbed = !obstacles.occur(from: entry.writtenAt)
     guard due <= now, !isExcused else { return }
     let isSure =
       entry.timedOutAt != nil && isUndisturbed && session.highestAnswered > sequence

@@ -54,13 +54,11 @@ package struct ConfirmProtocol: Checker {
   }
 
   let index: HistoryIndex
-  let rules: RulesVersion
+  let rules: Rules
   var vacuity: VacuityGuard
   var queues: [QueueState]
   private(set) var sessions: [Session?] = []
-  /// Only rules before 4 use it.
-  private(set) var disturbance = BrokerDisturbance(rules: .account)
-  private(set) var faults: FaultEffectTracker
+  private(set) var faults: FaultView
   /// The queues whose publishes also reach others.
   let fanOuts: [QueueID]
   private(set) var lag = HarnessLag()
@@ -71,7 +69,7 @@ package struct ConfirmProtocol: Checker {
   package init(header: HistoryHeader, criteria: Criteria) {
     index = HistoryIndex(header: header)
     rules = criteria.rules
-    faults = FaultEffectTracker(header: header, plan: criteria.liveness)
+    faults = FaultModels(header: header, criteria: criteria).confirms
     fanOuts = (criteria.liveness?.queues ?? []).filter { $0.options.fanOut != nil }.map(\.id)
     vacuity = VacuityGuard(criteria: criteria)
     queues = header.queues.map { _ in
@@ -84,7 +82,6 @@ package struct ConfirmProtocol: Checker {
   package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
     now = event.at
     vacuity.observe(event.event)
-    disturbance.observe(event)
     faults.observe(event)
     switch event.event {
     case .sessionOpened(let opening): try open(opening)
@@ -234,7 +231,7 @@ package struct ConfirmProtocol: Checker {
     guard let session = sessions[slot] else { return }
     queues[session.queue].returned += 1
     let mayBeOverdue =
-      rules >= .account && message == .foreign && session.hasTimedOut
+      rules.keepsAccount && message == .foreign && session.hasTimedOut
       && session.unanswered.oldest != nil
     if mayBeOverdue {
       sessions[slot]?.unknownReturns += 1

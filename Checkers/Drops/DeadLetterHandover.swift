@@ -12,8 +12,8 @@ struct DeadLetterHandover {
   /// The limits at which the queue dead-letters.
   private let source: QueueAllowance
   private let log: DropLog
-  /// What can lose or delay a dead letter on its way; nil before rules 4.
-  private let hazards: (failures: FaultEffects, delays: FaultEffects)?
+  /// What can lose or delay a dead letter on its way.
+  private let hazards: (failures: FaultEffects, delays: FaultEffects)
 
   /// `ends` are the scopes of the queue and of its dead-letter queue.
   init(source: QueueAllowance, between ends: [EffectScope], log: DropLog) {
@@ -24,13 +24,10 @@ struct DeadLetterHandover {
     let scopes = ends.map {
       EffectScope(type: $0.type, queue: $0.queue, nodes: $0.nodes, peers: homes)
     }
-    hazards = log.effects.map {
-      ($0.only(Exemption.deadLetterHandover.causes, in: scopes), $0.only([.delayed]))
-    }
+    hazards = log.faults.handover(from: source, between: scopes, of: log)
   }
 
   func explain(_ missing: MissingMessage, discardedAt: Int64?) -> ExemptionCount? {
-    guard let hazards else { return explainByEarlierRules(missing, discardedAt: discardedAt) }
     guard let discardedAt = discardedAt.map(Instant.init(nanoseconds:)) else {
       let mayBeLost = hazards.failures.occur(
         from: Instant(nanoseconds: missing.invokedAt), to: Instant(nanoseconds: missing.goneAt))
@@ -42,20 +39,6 @@ struct DeadLetterHandover {
     if causes.isEmpty { return nil }
     return ExemptionCount(
       .deadLetterHandover, count: 1, hasEvidence: causes.contains { $0.verified != nil })
-  }
-
-  private func explainByEarlierRules(
-    _ missing: MissingMessage, discardedAt: Int64?
-  ) -> ExemptionCount? {
-    guard !log.nodeDisturbance.isNone else { return nil }
-    let settledAt = log.recoveredAt.map { $0 + source.detectionTime.nanoseconds } ?? .max
-    if let discardedAt {
-      let arrival = discardedAt + FaultEffects.transit.nanoseconds
-      guard log.nodeDisturbance.from <= arrival, discardedAt <= settledAt else { return nil }
-      return ExemptionCount(.deadLetterHandover, count: 1, hasEvidence: true)
-    }
-    guard missing.invokedAt <= settledAt, canBeDeadLettered(missing) else { return nil }
-    return ExemptionCount(.deadLetterHandover, count: 1, hasEvidence: false)
   }
 
   private func canBeDeadLettered(_ missing: MissingMessage) -> Bool {

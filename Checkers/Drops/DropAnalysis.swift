@@ -51,18 +51,18 @@ struct DropAnalysis: Sendable {
         else { continue }
         proven.insert(number)
       }
-      for number in numbers[place] where exemptions[number] == nil && criteria.rules >= .account {
+      for number in numbers[place] where exemptions[number] == nil && criteria.rules.keepsAccount {
         exemptions[number] =
           behindLosses.contains(number)
           ? .lengthLimit : drops.dropBySecondMaster(of: missing[number])
       }
       // Links may fail and return between two polls, each time with an unseen delivery. The witness
       // shows the drop, but nothing shows that the limit was reached.
-      guard drops.allowance.policy.deliveryLimit != nil, !log.nodeDisturbance.isNone else {
-        continue
-      }
+      guard drops.allowance.policy.deliveryLimit != nil else { continue }
       for number in numbers[place]
-      where exemptions[number] == nil && log.witnessed.contains(missing[number].message) {
+      where exemptions[number] == nil && log.witnessed.contains(missing[number].message)
+        && drops.hazards.nodeFailures.occur(between: missing[number].invokedAt)
+      {
         exemptions[number] = .deliveryLimit
       }
     }
@@ -120,7 +120,7 @@ struct DropAnalysis: Sendable {
     let arrivals = self.arrivals(numbers, drops)
     let backlog = Backlog(capacity: capacity - taken, survivors: survivors, arrivals: arrivals)
     var withLosses: Backlog?
-    if drops.exposure.hasWitness, !log.nodeDisturbance.isNone {
+    if drops.exposure.hasWitness, !drops.hazards.nodeFailures.incidents.isEmpty {
       let lost = numbers.filter { exemptions[$0] == nil }.map { missing[$0] }
         .filter { !log.witnessed.contains($0.message) }
         .map { Backlog.Stay(from: $0.invokedAt, until: $0.goneAt) }
@@ -164,7 +164,7 @@ struct DropAnalysis: Sendable {
     for source in log.queues.indices where routes[source].contains(place) {
       for trace in log.queues[source].traces
       where trace.confirmedAt == .max && !trace.hasFailed && !trace.isDeadLetter {
-        guard let until = vanishing(trace, before: goneAt, drops.allowance, of: place),
+        guard let until = vanishing(trace, before: goneAt, drops, of: place),
           until >= trace.invokedAt
         else { continue }
         stays.append(Backlog.Stay(from: trace.invokedAt, until: until))
@@ -176,12 +176,13 @@ struct DropAnalysis: Sendable {
   /// Until when an unconfirmed message can have stayed and then disappeared, other than by the
   /// length limit; nil if it cannot have.
   private func vanishing(
-    _ trace: QueueExposure.Trace, before goneAt: Int64, _ allowance: QueueAllowance, of place: Int
+    _ trace: QueueExposure.Trace, before goneAt: Int64, _ drops: QueueDrops, of place: Int
   ) -> Int64? {
+    let allowance = drops.allowance
     let isDisturbed = !log.disturbance.isNone
     let stay = Duration.nanoseconds(goneAt - trace.invokedAt)
-    let mayBeEarly = isDisturbed || allowance.clockSkew > .zero && log.effects != nil
-    if allowance.canExpire(within: stay, isDisturbed: mayBeEarly) || allowance.clientsCanLose
+    if allowance.canExpire(within: stay, isDisturbed: drops.hazards.mayExpireEarly)
+      || allowance.clientsCanLose
       || allowance.policy.deliveryLimit != nil
     {
       return goneAt

@@ -100,15 +100,6 @@ struct QueueExposure: Sendable {
 /// Records what `DropAnalysis` needs. It runs only if a policy or client choice allows a loss, and
 /// keeps about 100 bytes a message.
 struct DropLog: Sendable {
-  /// A moment at which nodes may have lost their memory.
-  struct Stop: Sendable {
-    var at: Int64
-    /// Empty for any node.
-    var nodes: [NodeID]
-    /// Whether nodes stop only if the partition handling says so.
-    var isPartition: Bool
-  }
-
   private struct Operation: Sendable {
     var queue: Int
     var action: Action
@@ -117,21 +108,18 @@ struct DropLog: Sendable {
   }
 
   private(set) var queues: [QueueExposure]
-  private(set) var stops: [Stop] = []
   private(set) var disturbance: BrokerDisturbance
-  private(set) var nodeDisturbance: BrokerDisturbance
-  /// What the faults did; nil until `finish`, and before rules 4, which use `stops` instead.
-  private(set) var effects: FaultEffects?
+  private(set) var faults: any DropFaults
+  /// What the faults did; empty until `finish`.
+  private(set) var effects = FaultEffects()
   /// The messages that reached a dead-letter witness.
   private(set) var witnessed: Set<MessageID> = []
   /// The latest fault or observed failure.
   private(set) var lastDisturbedAt = Int64.min
-  /// When the cluster was last seen to recover; nil unless that was after `lastDisturbedAt`.
-  private(set) var recoveredAt: Int64?
   /// Whether a client was partitioned from its node, which only heartbeats reveal.
   private(set) var wereClientsCut = false
   private let index: HistoryIndex
-  private let rules: RulesVersion
+  private let rules: Rules
   /// Consumes stay here after they end, because one may be written after its deadline.
   private var operations: [OperationID: Operation] = [:]
   private var dequeues: [OperationID] = []
@@ -139,11 +127,11 @@ struct DropLog: Sendable {
   private var sessionsLostAt: [SessionID: Int64] = [:]
   private var firstPausedAt = Int64.max
 
-  init(_ index: HistoryIndex, rules: RulesVersion) {
+  init(_ index: HistoryIndex, rules: Rules, faults: any DropFaults) {
     self.index = index
     self.rules = rules
     disturbance = BrokerDisturbance(rules: rules)
-    nodeDisturbance = BrokerDisturbance(rules: rules, ignoresClientFaults: true)
+    self.faults = faults
     queues = Array(repeating: QueueExposure(), count: index.queueCount)
   }
 
@@ -151,7 +139,7 @@ struct DropLog: Sendable {
   mutating func observe(_ event: TimedEvent, quietFrom: Instant) throws(CheckerFailure) {
     let at = event.at.nanoseconds
     disturbance.observe(event)
-    nodeDisturbance.observe(event)
+    faults.observe(event, quietFrom: quietFrom)
     switch event.event {
     case .invoked(let invocation): try invoke(invocation, at: at)
     case .written(let written):
@@ -164,7 +152,8 @@ struct DropLog: Sendable {
     case .sessionLost(let session, _) where !disturbance.isOver:
       sessionsLostAt[session] = at
       for queue in queues.indices { queues[queue].unsubscribe(session, at: at) }
-    case .fault(let fault) where rules < .effects || event.at <= quietFrom: note(fault, at: at)
+    case .fault(let fault) where !rules.ignoresHarmlessFaults || event.at <= quietFrom:
+      note(fault, at: at)
     case .broker(let seen) where !disturbance.isOver: try note(seen, at: at)
     default: break
     }
@@ -179,11 +168,7 @@ struct DropLog: Sendable {
 
   /// Collects the dequeues that never got an answer; called once, after the last event.
   mutating func finish(under effects: FaultEffects) {
-    if rules >= .effects {
-      self.effects = effects
-      let settled = effects.only(.disturbances).incidents.map(\.settled).max()
-      recoveredAt = settled.flatMap { $0 == .never ? nil : $0.nanoseconds }
-    }
+    self.effects = effects
     for number in dequeues {
       guard let open = operations[number] else { continue }
       let lostAt = open.session.flatMap { sessionsLostAt[$0] }
@@ -260,21 +245,12 @@ struct DropLog: Sendable {
   private mutating func note(_ fault: FaultEvent, at: Int64) {
     if fault.stage == .began { interruptAll(at: at) }
     lastDisturbedAt = at
-    recoveredAt = nil
     if fault.name == "pause" { firstPausedAt = min(firstPausedAt, at) }
     if fault.name == "resume" {
       let since = firstPausedAt
       for queue in queues.indices { queues[queue].postponeLosses(since: since, to: at) }
     }
     if fault.name == "cut-clients" { wereClientsCut = true }
-    let kind = FaultKind(rawValue: fault.name)
-    // Only classic and mirrored queues lose transient messages.
-    if kind?.sparesClassicProcesses == true { return }
-    if let kind, kind.mayStopQueues || kind.stopsNode || kind.startsNode {
-      stops.append(Stop(at: at, nodes: fault.nodes, isPartition: false))
-    } else if kind?.affectsOnlyClients != true, kind?.has(.administrative) != true {
-      stops.append(Stop(at: at, nodes: [], isPartition: true))
-    }
   }
 
   private mutating func note(_ seen: BrokerEvent, at: Int64) throws(CheckerFailure) {
@@ -291,27 +267,14 @@ struct DropLog: Sendable {
       guard let id = seen.queue else { return }
       let queue = try index.place(of: id)
       queues[queue].leaders += nodes
-    case .nodeDown: stops.append(Stop(at: at, nodes: nodes, isPartition: false))
+    case .nodeDown, .partitioned: break
     case .nodeState:
       guard case .node(let state) = seen.evidence, state.hasProcess == false else { return }
-      stops.append(Stop(at: at, nodes: nodes, isPartition: false))
-    case .partitioned: stops.append(Stop(at: at, nodes: [], isPartition: true))
-    case .nodeUp:
-      recoveredAt = at
-      return
-    case .healed:
-      recoveredAt = at
-      // Autoheal restarts nodes some time after the links are back.
-      if stops.contains(where: \.isPartition) {
-        stops.append(Stop(at: at, nodes: [], isPartition: true))
-      }
-      return
     default: return
     }
     guard !disturbance.isNone else { return }
     interruptAll(at: at)
     lastDisturbedAt = at
-    recoveredAt = nil
   }
 
   private mutating func interruptAll(at: Int64) {

@@ -5,8 +5,8 @@ import Operations
 /// Tells checkers that do not follow single drops whether a queue can have dropped anything.
 struct PossibleDrops: Sendable {
   private let allowances: [QueueAllowance]
-  /// A clock fault can expire messages, so every fault counts.
-  private var disturbance = BrokerDisturbance(rules: .account)
+  private var faults: FaultView
+  private var isOver = false
   private var publishes: [QueueID: Int] = [:]
   private var firstPublish: Instant?
   private var now = Instant.zero
@@ -14,7 +14,8 @@ struct PossibleDrops: Sendable {
   private var hadClientFailure = false
   private var hadRequeue = false
 
-  init(criteria: Criteria) {
+  init(header: HistoryHeader, criteria: Criteria) {
+    faults = FaultModels(header: header, criteria: criteria).possibleDrops
     allowances = criteria.allowances.filter(\.canLose)
   }
 
@@ -23,12 +24,12 @@ struct PossibleDrops: Sendable {
 
   @inline(__always)
   mutating func observe(_ event: TimedEvent) {
-    if !allowances.isEmpty, !disturbance.isOver { record(event) }
+    if !allowances.isEmpty, !isOver { record(event) }
   }
 
   private mutating func record(_ event: TimedEvent) {
     now = event.at
-    disturbance.observe(event)
+    faults.observe(event)
     switch event.event {
     case .invoked(let invocation):
       guard case .publish = invocation.action else { return }
@@ -36,6 +37,7 @@ struct PossibleDrops: Sendable {
       if firstPublish == nil { firstPublish = event.at }
     case .sessionLost, .completed(_, .info): hadClientFailure = true
     case .settled(let settlement): if !settlement.kind.isFinal { hadRequeue = true }
+    case .phase(.done): isOver = true
     default: break
     }
   }
@@ -45,11 +47,14 @@ struct PossibleDrops: Sendable {
     guard let allowance = allowances.first(where: { $0.queue == queue }), let firstPublish else {
       return nil
     }
-    let isDisturbed = !disturbance.isNone
-    let hadFailure = isDisturbed || hadClientFailure
+    let effects = faults.effects
+    func had(_ causes: [FaultEffect]) -> Bool { !effects.only(causes).incidents.isEmpty }
+    let hadFailure = had(Exemption.automaticAcks.causes) || hadClientFailure
     let policy = allowance.policy
     let cause: String
-    if allowance.canExpire(within: now - firstPublish, isDisturbed: isDisturbed) {
+    if allowance.canExpire(
+      within: now - firstPublish, isDisturbed: had(.failures + [.clockChanged]))
+    {
       cause = "its message TTL"
     } else if policy.dropsHead, (publishes[queue] ?? 0) > (allowance.capacity ?? Int.max) {
       cause = "its length limit"
@@ -57,7 +62,7 @@ struct PossibleDrops: Sendable {
       cause = "its delivery limit"
     } else if allowance.acknowledgesAutomatically, hadFailure {
       cause = "automatic acks"
-    } else if allowance.isTransient, isDisturbed {
+    } else if allowance.isTransient, had(Exemption.transientMessages.causes) {
       cause = "transient delivery mode"
     } else {
       return nil

@@ -45,7 +45,7 @@ private struct FirstReceipts: Sendable {
 /// `UnseenDeliveries` allows that it was in flight. A missing message is explained by:
 ///
 /// - a TTL, if that fits between its publish and being passed over, or else the confirmation of
-///   emptiness; the tolerance is 1% plus 2 ms, or 1 s under faults.
+///   emptiness; the tolerance is 1% plus 2 ms, or 1 s during a failure.
 /// - a byte limit, as by a length limit, with every body counted at the plan's largest size (plus
 ///   256 bytes in quorum queues).
 /// - a delivery limit, if it was not passed over and its deliveries plus the possibly unseen ones
@@ -70,14 +70,12 @@ struct QueueDrops: Sendable {
   let allowance: QueueAllowance
   let exposure: QueueExposure
   let unseen: UnseenDeliveries
+  let hazards: DropHazards
   /// After this instant the cluster was healthy again; `.max` if that was not observed.
   let settledAt: Int64
   private let place: Int
-  private let disturbedFrom: Int64
   /// How long after an interruption the broker may still act on it.
   private let grace: Int64
-  /// Until when a mirrored queue can have had two masters; nil if it never can.
-  private let splitUntil: Int64?
   private let receipts: FirstReceipts
   private let receiptsByPublisher: [ClientID: FirstReceipts]
   /// The times of all interruptions, in order.
@@ -85,40 +83,28 @@ struct QueueDrops: Sendable {
   /// The same, but with a failure that interrupts several consumers only once.
   private let failures: [Int64]
   private let witnessed: Set<MessageID>
-  private let nodesDisturbedFrom: Int64
-  /// When the only node of a classic queue was stopped, or seen down; in order.
-  private let ownStops: [Int64]
   /// The horizons of interruptions that lose unacked messages, in order, and the latest such
   /// interruption up to each.
   private let horizons: [Int64]
   private let latestInterruptions: [Int64]
-  /// The last instant at which a message can have entered a node that then stopped.
-  private let lastStop: Int64?
-  /// What can lose transient messages; nil before rules 4, which use `lastStop` and `ownStops`.
-  private let memoryLosses: FaultEffects?
-  /// The node of a classic queue; empty for other types.
-  private let holders: [NodeID]
-  /// From when on a node's clock may be wrong; `.max` before rules 4.
-  private let skewedFrom: Int64
 
   init(
     _ allowance: QueueAllowance, of place: Int, kind: QueueKind, in log: DropLog,
-    rules: RulesVersion
+    rules: Rules
   ) {
     let exposure = log.queues[place]
     let detection = allowance.detectionTime.nanoseconds
     self.allowance = allowance
     self.exposure = exposure
     self.place = place
-    disturbedFrom = log.disturbance.from
     let grace = max(detection, log.wereClientsCut ? Self.heartbeatTimeout.nanoseconds : 0)
     self.grace = grace
     unseen = UnseenDeliveries(exposure, in: log, grace: grace)
-    settledAt = log.recoveredAt.map { $0 + grace } ?? Int64.max
-    let canSplit =
-      kind == .mirrored && log.stops.contains(where: \.isPartition)
-      && log.effects?.only([.linkCut, .unrecordedCut, .leaderMoved]).incidents.isEmpty != true
-    splitUntil = canSplit ? log.stops.map { $0.at + grace }.max() : nil
+    settledAt = log.faults.recovery(under: log.effects).map { $0 + grace } ?? Int64.max
+    let scope = EffectScope(
+      type: kind, queue: allowance.queue, nodes: kind == .plain ? exposure.leaders : [], peers: [])
+    hazards = log.faults.hazards(for: allowance, in: scope, of: log, grace: grace)
+    let canSplit = !hazards.splits.incidents.isEmpty
 
     let received = exposure.traces.filter { $0.deliveries > 0 }
       .sorted { $0.invokedAt < $1.invokedAt }
@@ -133,9 +119,8 @@ struct QueueDrops: Sendable {
     interruptions = exposure.interruptions.map(\.at).sorted()
     let shared = Set(exposure.interruptions.filter { !$0.endsSession }.map(\.at)).sorted()
     let distinct = exposure.interruptions.filter(\.endsSession).map(\.at) + shared
-    failures = rules >= .evidence ? distinct.sorted() : interruptions
+    failures = rules.countsDeliveryLimits ? distinct.sorted() : interruptions
     witnessed = log.witnessed
-    nodesDisturbedFrom = log.nodeDisturbance.from
 
     // A quorum queue settles an automatic ack only once the consumer's channel has the message.
     let losing = exposure.interruptions.filter { $0.endsSession || kind != .quorum }
@@ -144,20 +129,6 @@ struct QueueDrops: Sendable {
     horizons = losing.map { isLate ? Int64.min : $0.horizon }
     latestInterruptions = runningMaxima(losing.map(\.at))
 
-    let holders = kind == .plain ? exposure.leaders : []
-    let stops = log.stops.filter { stop in
-      if stop.isPartition { return allowance.partitionsStopNodes }
-      return holders.isEmpty || stop.nodes.isEmpty || stop.nodes.contains { holders.contains($0) }
-    }
-    ownStops = stops.filter { $0.nodes.contains(where: holders.contains) }.map(\.at)
-    lastStop = stops.map { $0.at + ($0.isPartition ? detection : 0) }.max()
-    self.holders = holders
-    memoryLosses =
-      log.effects?.only(
-        Exemption.transientMessages.causes,
-        in: EffectScope(type: kind, queue: allowance.queue, nodes: holders, peers: [])
-      ).endingWhenNodesAreDown
-    skewedFrom = log.effects?.only([.clockChanged]).incidents.first?.from.nanoseconds ?? .max
   }
 
   /// When a later message was received in place of one that no client ever received, or else when
@@ -166,9 +137,7 @@ struct QueueDrops: Sendable {
   func passedOver(_ missing: MissingMessage) -> Int64? {
     guard missing.path == [place], deliveries(of: missing) == 0 else { return nil }
     var receipt = receipts.first(publishedAfter: missing.confirmedAt)
-    if let splitUntil, let first = receipt, first >= disturbedFrom,
-      missing.invokedAt <= splitUntil
-    {
+    if let first = receipt, hazards.splits.occur(between: missing.invokedAt, and: first) {
       // Another publisher may have reached another master.
       let own = receiptsByPublisher[missing.message.client]
       receipt = own?.first(publishedAfter: missing.confirmedAt)
@@ -181,13 +150,13 @@ struct QueueDrops: Sendable {
   func exemption(for missing: MissingMessage, leftAt: Int64?) -> Exemption? {
     if leftAt == nil, isOverDeliveryLimit(missing) { return .deliveryLimit }
     let until = leftAt ?? missing.goneAt
-    let isDisturbed = until >= disturbedFrom
+    let isDisturbed = hazards.clockDoubts.occur(between: missing.invokedAt, and: until)
     let stay = Duration.nanoseconds(until - missing.invokedAt)
-    if allowance.canExpire(within: stay, isDisturbed: isDisturbed || until >= skewedFrom) {
+    if allowance.canExpire(within: stay, isDisturbed: isDisturbed) {
       return .messageTTL
     }
     if leftAt == nil, canExceedDeliveryLimit(missing) { return .deliveryLimit }
-    if allowance.isTransient, mayLoseMemory(from: missing.invokedAt, until: until) {
+    if allowance.isTransient, hazards.memoryLosses.occur(between: missing.invokedAt, and: until) {
       return .transientMessages
     }
     return leftAt == nil && automaticAckCanLose(missing) ? Exemption.automaticAcks : nil
@@ -196,7 +165,7 @@ struct QueueDrops: Sendable {
   /// The policy by which a second master may have dropped a message that the witness received.
   /// What filled or delayed that master's queue may be lost, so the other rules cannot tell.
   func dropBySecondMaster(of missing: MissingMessage) -> Exemption? {
-    guard let splitUntil, missing.invokedAt <= splitUntil, witnessed.contains(missing.message)
+    guard hazards.splits.occur(between: missing.invokedAt), witnessed.contains(missing.message)
     else { return nil }
     if allowance.policy.dropsHead { return .lengthLimit }
     return allowance.policy.messageTTL == nil ? nil : .messageTTL
@@ -204,38 +173,22 @@ struct QueueDrops: Sendable {
 
   /// Whether the history shows that a message was dropped, or that no correct queue could keep it.
   ///
-  /// Without a witness, timing is evidence only while no node has failed, since a failure that
+  /// Without a witness, timing is evidence only if no node failed meanwhile, since a failure that
   /// loses messages also delays the others.
   func hasEvidence(for missing: MissingMessage, wasFull: Bool) -> Bool {
     if witnessed.contains(missing.message) || isOverDeliveryLimit(missing) { return true }
     let leftAt = passedOver(missing)
     if allowance.isTransient,
-      hasLostMemory(from: missing.invokedAt, until: (leftAt ?? missing.goneAt) + grace)
+      hazards.certainStops.occur(
+        between: missing.invokedAt, and: (leftAt ?? missing.goneAt) + grace)
     {
       return true
     }
-    guard !exposure.hasWitness, let leftAt, leftAt < nodesDisturbedFrom else { return false }
+    guard !exposure.hasWitness, let leftAt,
+      !hazards.nodeFailures.occur(between: missing.invokedAt, and: leftAt)
+    else { return false }
     return wasFull
       || allowance.canExpire(within: .nanoseconds(leftAt - missing.invokedAt), isDisturbed: false)
-  }
-
-  private func mayLoseMemory(from start: Int64, until end: Int64) -> Bool {
-    memoryLosses?.occur(from: Instant(nanoseconds: start), to: Instant(nanoseconds: end))
-      ?? (end >= disturbedFrom && start <= lastStop ?? .min)
-  }
-
-  /// Whether the node of a classic queue definitely stopped in this time.
-  private func hasLostMemory(from start: Int64, until end: Int64) -> Bool {
-    guard let memoryLosses else {
-      let stop = lowerBound(ownStops, start)
-      return stop < ownStops.count && ownStops[stop] <= end
-    }
-    return memoryLosses.incidents.contains { stop in
-      guard stop.effect == .nodeStopped, let verified = stop.verified,
-        stop.nodes.contains(where: holders.contains)
-      else { return false }
-      return start <= verified.lowerBound.nanoseconds && stop.from.nanoseconds <= end
-    }
   }
 
   private func isOverDeliveryLimit(_ missing: MissingMessage) -> Bool {
@@ -263,12 +216,8 @@ struct QueueDrops: Sendable {
 }
 
 extension FaultEffects {
-  /// A node loses its memory once, so its absence explains no later loss.
-  fileprivate var endingWhenNodesAreDown: FaultEffects {
-    var result = self
-    for (place, stop) in incidents.enumerated() where stop.effect == .nodeStopped {
-      if let down = stop.verified?.lowerBound { result.incidents[place].settled = down }
-    }
-    return result
+  /// Whether one of them is possible between two instants in nanoseconds.
+  func occur(between start: Int64, and end: Int64 = .max) -> Bool {
+    occur(from: Instant(nanoseconds: start), to: Instant(nanoseconds: end))
   }
 }

@@ -57,7 +57,7 @@ package struct EventualDrain: Checker {
   package init(header: HistoryHeader, criteria: Criteria) {
     index = HistoryIndex(header: header)
     witnessLimit = criteria.witnessLimit
-    followsProgress = criteria.rules >= .evidence
+    followsProgress = criteria.rules.followsDrainProgress
     processingTime = criteria.liveness?.processingTime ?? .zero
     vacuity = VacuityGuard(criteria: criteria)
     queues = header.queues.map { _ in QueueState() }

@@ -8,8 +8,7 @@ import Operations
 /// delivered from it reach the dead-letter queue in publish order. Only first deliveries to one
 /// channel are compared. A requeue or a discard may reorder messages, so a letter is excused if its
 /// delivery may have gone unseen: in a disturbance, or when a consumer of its source queue was
-/// cancelled, lost its session or got no answer to a get. Before rules 4, the first of these ended
-/// the comparison.
+/// cancelled, lost its session or got no answer to a get.
 struct DeadLetterOrder: Sendable {
   /// The first delivery of a dead letter.
   struct Letter: Sendable {
@@ -33,7 +32,7 @@ struct DeadLetterOrder: Sendable {
   private let sources: Set<QueueID>
   private var receivers: [SessionID: QueueID] = [:]
   private var requests: [OperationID: QueueID] = [:]
-  private let rules: RulesVersion
+  private let rules: Rules
   /// By source: when it may have requeued a delivery that nobody saw, in order.
   private var interruptions: [QueueID: [Instant]] = [:]
   private var latest: [Route: Letter] = [:]
@@ -46,7 +45,7 @@ struct DeadLetterOrder: Sendable {
     let ordered = header.queues.filter { queue in
       queue.deadLetters.map { criteria.allowance(of: $0)?.policy.hasLengthLimit != true } ?? false
     }
-    guard criteria.rules >= .account, !ordered.isEmpty else { return nil }
+    guard criteria.rules.ordersDeadLetters, !ordered.isEmpty else { return nil }
     sources = Set(ordered.map(\.id))
     rules = criteria.rules
   }
@@ -74,7 +73,8 @@ struct DeadLetterOrder: Sendable {
 
   /// Returns whether the letter was compared with an earlier one.
   mutating func add(_ letter: Letter, from source: QueueID, publisher: UInt32) -> Bool {
-    guard sources.contains(source), rules >= .effects || interruptions[source] == nil else {
+    guard sources.contains(source), rules.judgesAfterDisturbances || interruptions[source] == nil
+    else {
       return false
     }
     let route = Route(publisher: publisher, source: source, consumer: letter.receipt.session)
@@ -96,7 +96,8 @@ struct DeadLetterOrder: Sendable {
 
   func mayBeUnseen(_ letter: Letter, in source: QueueID) -> Bool {
     let times = interruptions[source] ?? []
-    let since = rules >= .effects ? letter.publishedAt.earlier(by: FaultEffects.transit) : .always
+    let since =
+      rules.judgesAfterDisturbances ? letter.publishedAt.earlier(by: FaultEffects.transit) : .always
     let next = times.firstPlace { $0 < since }
     return next < times.count && times[next] <= letter.at + Self.noticeDelay
   }
@@ -109,7 +110,8 @@ struct DeadLetterOrder: Sendable {
 extension Ledger {
   /// Takes the first delivery of a message from any queue.
   mutating func orderLetter(_ receipt: Receipt, _ slot: MessageSlot, at: Instant) {
-    guard isLetter(slot), !receipt.redelivered, disturbance.isNone || criteria.rules >= .effects,
+    guard isLetter(slot), !receipt.redelivered,
+      disturbance.isNone || criteria.rules.judgesAfterDisturbances,
       let origin = messages.slot(of: receipt.message)
     else { return }
     let published = messages[origin]
@@ -124,7 +126,7 @@ extension Ledger {
     guard letterOrder?.add(letter, from: queue, publisher: published.session) == true else {
       return
     }
-    if criteria.rules >= .effects,
+    if criteria.rules.judgesAfterDisturbances,
       letter.publishedAt <= quietFrom || letterOrder?.mayBeUnseen(letter, in: queue) == true
     {
       queues[target].unorderedLetters += 1
@@ -136,7 +138,9 @@ extension Ledger {
   /// Counts overtaken dead letters as violations of `channel-order` by the dead-letter queue.
   mutating func reportOvertakenLetters(under effects: FaultEffects) {
     func isExcused(_ letter: DeadLetterOrder.Letter) -> Bool {
-      guard criteria.rules >= .effects else { return !disturbance.isAfter(letter.at.nanoseconds) }
+      guard criteria.rules.judgesAfterDisturbances else {
+        return !disturbance.isAfter(letter.at.nanoseconds)
+      }
       return effects.only(.disturbances, in: scopes(ofPathOf: letter.receipt.message))
         .occur(from: letter.publishedAt, to: letter.at)
     }

@@ -46,6 +46,29 @@ extension Ledger {
     ].compactMap { $0 }
   }
 
+  /// Marks the witnesses whose message no failure reached, from its publish on.
+  func locatingFailures(in findings: [Finding], of queue: QueueDescription, _ reach: FailureReach)
+    -> [Finding]
+  {
+    let effects = reach.effects(on: queue)
+    // Dead letters depend on other queues, and any delay can cause a consumer timeout.
+    let isExposed =
+      index.receivesDeadLetters(queue.id) || criteria.consumerTimeouts[queue.id] != nil
+    let failures =
+      isExposed ? effects.only(.disturbances) : reach.failures(of: queue)
+    return findings.map { finding in
+      var finding = finding
+      // A holder's session can have ended without its client noticing.
+      let failures = finding.guarantee == .exclusiveHold ? effects.only(.disturbances) : failures
+      for (place, witness) in finding.witnesses.enumerated() {
+        guard let slot = witness.message.flatMap({ messages.slot(of: $0) }) else { continue }
+        finding.witnesses[place].isOutsideFailures = !failures.occur(
+          between: messages[slot].invokedAt, and: witness.to.nanoseconds)
+      }
+      return finding
+    }
+  }
+
   private func flaggedRedelivery(of queue: QueueLedger, confirmed: Int) -> Finding {
     let repeats = Exercise(.repeats, queue.totals.repeats)
     let returns = Exercise(.deliveriesGivenBack, queue.exercise.returns)

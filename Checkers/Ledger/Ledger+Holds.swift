@@ -30,7 +30,7 @@ extension Ledger {
     sessions[session].sending.free(at: at.nanoseconds)
     if !kind.isFinal {
       queues[Int(held.queue)].exercise.returns += 1
-      overtakings?.noteReturn(of: held.slot, at: at)
+      lossDates?.noteReturn(of: held.slot, at: at)
     }
     guard held.slot != .none else { return }
     if messages[held.slot].holds < .max { messages[held.slot].holds -= 1 }

@@ -23,7 +23,7 @@ extension Ledger {
     let (proof, emptied) = emptiness(of: place)
     var losses = datedLosses(tally, of: place, goneAt: proof, under: faults.narrowDisturbances)
     let failures = effects.only(Exemption.documentedLoss.causes, in: faults.scope(of: queue))
-    let needsCause = criteria.rules >= .causes && queue.kind == .mirrored
+    let needsCause = criteria.rules.mirroredLossesNeedCause && queue.kind == .mirrored
     let causes = needsCause ? faults.mirrorFailures : nil
     let safe = causes?.map { replicatedUntil($0, in: place) } ?? []
     let unexplained = losses.indices.filter { index in
@@ -36,7 +36,8 @@ extension Ledger {
     if needsCause { queues[place].undocumentedLosses = unexplained.count }
     let last = criteria.witnessLimit - 1
     if let first = unexplained.first, last > 0, first > last,
-      criteria.rules >= (losses[first].isRequeued ? .causes : .effects)
+      losses[first].isRequeued
+        ? criteria.rules.mirroredLossesNeedCause : criteria.rules.showsUnexplainedLoss
     {
       losses.swapAt(last, first)
     }
@@ -76,24 +77,16 @@ extension Ledger {
     _ tally: Tally, of place: Int, goneAt: Instant, under effects: FaultEffects
   ) -> [Loss] {
     let queue = queues[place].description
-    // A message that has left a queue with a dead-letter queue may be in that one.
-    let dates = (queue.deadLetters == nil ? overtakings : nil)?.dates(
-      of: place, in: messages,
-      under: effects.only(.disturbances, in: EffectScope(consumersOf: queue)))
-    let returns = overtakings?.lastReturns(of: Set(tally.dropped.map(\.slot))) ?? [:]
-    let lastFailure: Instant =
-      overtakings?.hasHostOutage == true
-      ? .never : effects.only(.failures).incidents.map(\.from).max() ?? .always
+    let date = lossDates?.dating(queue, at: place, in: messages, under: effects)
+    let returns = lossDates?.lastReturns(of: Set(tally.dropped.map(\.slot))) ?? [:]
     return [(tally.lost, false), (tally.dropped, true)].flatMap { subjects, isRequeued in
       subjects.sorted { $0.operation < $1.operation }.map { subject in
         let state = messages[subject.slot]
         let queued = (isRequeued ? returns[subject.slot] : state.endedAt) ?? goneAt
-        let date =
-          dates?.departure(after: queued).flatMap { $0 < lastFailure ? $0 : nil }
-          ?? (isRequeued ? nil : lossDates?.date(confirmedAt: queued, in: queue))
         return Loss(
           subject: subject, isRequeued: isRequeued,
-          publishedAt: Instant(nanoseconds: state.invokedAt), queuedAt: queued, date: date)
+          publishedAt: Instant(nanoseconds: state.invokedAt), queuedAt: queued,
+          date: date?(queued, isRequeued))
       }
     }
   }

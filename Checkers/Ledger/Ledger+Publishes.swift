@@ -73,7 +73,7 @@ extension Ledger {
     case .cancel:
       queues[other.queue].cancels.cancel()
       sessions[place].hasConsumed = false
-      if criteria.rules < .evidence { queues[other.queue].mayHideDeliveries = true }
+      if !criteria.rules.boundsCancels { queues[other.queue].mayHideDeliveries = true }
     case .take, .drain, .publish: break
     }
   }

@@ -87,13 +87,16 @@ extension Ledger {
     let acked = readAcks(hazards)
     // By the queue to which a message was published.
     var disturbances: [Int: FaultEffects] = [:]
+    let flaggedFirst = Set(repetitions.lazy.filter { $0.kind == .flaggedFirst }.map(\.slot))
     for repetition in repetitions {
       let state = messages[repetition.slot]
       let queue = Int(state.queue)
       let source = messages.slot(of: repetition.message).map { Int(messages[$0].queue) } ?? queue
       let isExplained: Bool
       if repetition.kind == .afterAck, source == queue, let ack = acked[repetition.slot] {
-        isExplained = mayHaveLost(ack, before: repetition, hazards[queue])
+        isExplained =
+          mayHaveLost(ack, before: repetition, hazards[queue])
+          || flaggedFirst.contains(repetition.slot) && mayBeLateRead(repetition)
       } else {
         let causes =
           disturbances[source]
@@ -163,6 +166,15 @@ extension Ledger {
     // A client learns late that its session is gone, but then receives nothing that was sent later.
     return session.lostAt <= hazards.deadline(ofAckAt: ack.at, on: node) && session.isLost
       && session.sending.sure <= repetition.at.nanoseconds
+  }
+
+  /// Whether a lost session can have been sent the message before anybody received it.
+  private func mayBeLateRead(_ repetition: Repetition) -> Bool {
+    guard criteria.rules.allowsLateReads, let seenAt = messages[repetition.slot].seenAt else {
+      return false
+    }
+    let session = sessions[repetition.session]
+    return session.isLost && session.sending.sure <= seenAt.nanoseconds
   }
 
   /// Whether the broker can have lost a consumer of a queue in this time.

@@ -73,10 +73,8 @@ package struct Ledger: AccountingChecker {
   var discards: [MessageSlot: Int64] = [:]
   /// Nil unless publishers resend.
   private(set) var resends: Resends?
-  /// Nil unless the plan has faults and the rules are older than 5.
-  private(set) var lossDates: LossDates?
-  /// Nil unless the plan has faults and the rules are 5 or later.
-  var overtakings: Overtakings?
+  /// Nil unless the plan has faults.
+  var lossDates: (any LossDating)?
   /// Nil unless consumers stay connected after a consumer timeout.
   private(set) var timeouts: ConsumerTimeouts?
   /// Nil unless a queue has a dead-letter queue.
@@ -105,17 +103,14 @@ package struct Ledger: AccountingChecker {
     vacuity = VacuityGuard(criteria: criteria)
     queues = header.queues.map { QueueLedger(queue: $0, witnessLimit: criteria.witnessLimit) }
     messages = MessageStore(clientBound: index.clientBound, hops: routes.hops)
+    let models = FaultModels(header: header, criteria: criteria)
     if criteria.allowances.contains(where: \.canLose) || !criteria.atMostOnceSources.isEmpty {
-      drops = DropLog(index, rules: criteria.rules)
+      drops = DropLog(index, rules: criteria.rules, faults: models.drops)
     }
     if criteria.allowances.contains(where: \.resendsUnconfirmed) { resends = Resends() }
     timeouts = ConsumerTimeouts(criteria.consumerTimeouts)
     letterOrder = DeadLetterOrder(header: header, criteria: criteria)
-    if criteria.datesLosses, criteria.rules >= .causes {
-      overtakings = Overtakings()
-    } else if criteria.datesLosses {
-      lossDates = LossDates(queues: header.queues.count, rules: criteria.rules)
-    }
+    if criteria.datesLosses { lossDates = models.lossDates }
   }
 
   /// Takes the next event.
@@ -187,7 +182,6 @@ package struct Ledger: AccountingChecker {
     try drops?.observe(event, quietFrom: quietFrom)
     resends?.observe(event.event)
     lossDates?.observe(event, quietFrom: quietFrom)
-    overtakings?.observe(event)
     timeouts?.observe(event)
     letterOrder?.observe(event)
     switch event.event {
@@ -223,12 +217,17 @@ package struct Ledger: AccountingChecker {
     decidePending()
     let effects = faults.effects
     reportOvertakenLetters(under: effects)
-    if criteria.rules >= .effects, isOver, !isUndisturbed { judgeRepetitions(under: effects) }
+    if criteria.rules.judgesAfterDisturbances, isOver, !isUndisturbed {
+      judgeRepetitions(under: effects)
+    }
     try close(under: effects)
     for queue in queues { try queue.totals.reconcile() }
     try reconcileLetters()
+    let reach = FailureReach(faults)
     var report = CheckerReport(
-      findings: queues.flatMap { findings(of: $0) },
+      findings: queues.flatMap {
+        locatingFailures(in: findings(of: $0), of: $0.description, reach)
+      },
       measures: queues.flatMap { $0.totals.measures }, totals: queues.map(\.totals))
     report.accounts = queues.map(\.account)
     return report
@@ -250,7 +249,7 @@ package struct Ledger: AccountingChecker {
     wasSessionLost = true
     while let held = sessions[place].held.takeFirst(through: .max) {
       queues[Int(held.queue)].totals.abandoned += 1
-      overtakings?.noteReturn(of: held.slot, at: at)
+      lossDates?.noteReturn(of: held.slot, at: at)
       queues[Int(held.queue)].exercise.returns += 1
       if held.slot != .none, messages[held.slot].holds < .max { messages[held.slot].holds -= 1 }
     }

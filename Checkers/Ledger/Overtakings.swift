@@ -2,11 +2,21 @@ import Environment
 import Harness
 import Operations
 
-/// Dates losses from rules 5 on, so that a later failure cannot explain them.
-///
+/// Dates losses, so that a later failure cannot explain them.
+protocol LossDating: Sendable {
+  mutating func observe(_ event: TimedEvent, quietFrom: Instant)
+  mutating func noteReturn(of slot: MessageSlot, at now: Instant)
+  /// When each of these requeued messages was last back in its queue.
+  func lastReturns(of slots: Set<MessageSlot>) -> [MessageSlot: Instant]
+  /// Tells when a loss was certain, if that was before a failure that could explain it.
+  func dating(
+    _ queue: QueueDescription, at place: Int, in messages: MessageStore, under effects: FaultEffects
+  ) -> (_ queuedAt: Instant, _ isRequeued: Bool) -> Instant?
+}
+
 /// A message was lost once a later one has been delivered while nothing failed: it was then neither
 /// ready, nor on its way to a consumer.
-struct Overtakings: Sendable {
+struct Overtakings: LossDating {
   /// The deliveries of one queue that date losses.
   struct Dates {
     /// Ascending in both members.
@@ -27,11 +37,11 @@ struct Overtakings: Sendable {
   /// When a consumer may have left deliveries unseen, in order.
   private var interruptions: [Instant] = []
   /// Whether a host failed, which can explain only the losses that were not certain by then.
-  private(set) var hasHostOutage = false
+  private var hasHostOutage = false
   private var returns: [(slot: MessageSlot, at: Instant)] = []
 
   @inline(__always)
-  mutating func observe(_ event: TimedEvent) {
+  mutating func observe(_ event: TimedEvent, quietFrom: Instant) {
     switch event.event {
     case .invoked(let invocation):
       if case .cancel = invocation.action { interruptions.append(event.at) }
@@ -43,7 +53,6 @@ struct Overtakings: Sendable {
 
   mutating func noteReturn(of slot: MessageSlot, at now: Instant) { returns.append((slot, now)) }
 
-  /// When each of these requeued messages was last back in its queue.
   func lastReturns(of slots: Set<MessageSlot>) -> [MessageSlot: Instant] {
     if slots.isEmpty { return [:] }
     return returns.reduce(into: [:]) {
@@ -51,7 +60,23 @@ struct Overtakings: Sendable {
     }
   }
 
-  func dates(of queue: Int, in messages: MessageStore, under disturbances: FaultEffects) -> Dates {
+  func dating(
+    _ queue: QueueDescription, at place: Int, in messages: MessageStore, under effects: FaultEffects
+  ) -> (_ queuedAt: Instant, _ isRequeued: Bool) -> Instant? {
+    // A message that has left a queue with a dead-letter queue may be in that one.
+    guard queue.deadLetters == nil else { return { _, _ in nil } }
+    let dates = dates(
+      of: place, in: messages,
+      under: effects.only(.disturbances, in: EffectScope(consumersOf: queue)))
+    let lastFailure: Instant =
+      hasHostOutage ? .never : effects.only(.failures).incidents.map(\.from).max() ?? .always
+    return { queuedAt, _ in dates.departure(after: queuedAt).flatMap { $0 < lastFailure ? $0 : nil }
+    }
+  }
+
+  private func dates(of queue: Int, in messages: MessageStore, under disturbances: FaultEffects)
+    -> Dates
+  {
     var all: [(publishedAt: Instant, passedAt: Instant)] = []
     messages.forEach { _, _, state in
       guard Int(state.queue) == queue, let seen = state.seenAt else { return }

@@ -48,7 +48,7 @@ struct ProgressMonitor: Sendable {
   /// How long publishers may stay blocked after an alarm has ended.
   private static let unblockingTime = Duration.seconds(5)
 
-  private let rules: RulesVersion
+  private let rules: Rules
   private let alarms: AlarmLog
   private let origin: Int64
   private let index: HistoryIndex
@@ -73,7 +73,7 @@ struct ProgressMonitor: Sendable {
   private var lastConfirm = Instant.zero
 
   /// Nil if the plan does not have the queues of the header.
-  init?(_ plan: LivenessPlan, header: HistoryHeader, rules: RulesVersion, alarms: AlarmLog) {
+  init?(_ plan: LivenessPlan, header: HistoryHeader, rules: Rules, alarms: AlarmLog) {
     let index = HistoryIndex(header: header)
     self.index = index
     self.rules = rules
@@ -93,7 +93,7 @@ struct ProgressMonitor: Sendable {
       guard let found = planned[queue.id] else { return nil }
       queues.append(QueueProgress(found, rules: rules))
       expectsNacks.append(
-        rules >= .evidence
+        rules.expectsNacksPerQueue
           ? rejecting.contains(found.options.fanOut ?? found.id) : !rejecting.isEmpty)
     }
     for client in header.clients where index.lists(client.id) {
@@ -267,11 +267,10 @@ struct ProgressMonitor: Sendable {
     sampledChange = condition.lastChange
     for place in queues.indices {
       let plan = queues[place].plan
-      let isCurrent = rules >= .effects
       queues[place].healthyNodes = condition.healthyNodes(
-        for: plan, by: isCurrent ? .certain : .beforeRules4)
+        for: plan, by: rules.healthyNodes)
       queues[place].reachableNodes = condition.healthyNodes(
-        for: plan, by: isCurrent ? .possible : .beforeRules4)
+        for: plan, by: rules.reachableNodes)
       queues[place].restartClock()
     }
     // A publish to an exchange is confirmed only when all bound queues have taken it.
@@ -295,7 +294,7 @@ struct ProgressMonitor: Sendable {
       && (queue.isHeld || queue.reachableNodes.count < index.header.nodes.count)
     clients[place].consumer.sample(
       isOwed: isReachable && !mayWait, deliveries: queue.offers, backlog: queue.backlog, at: now)
-    if phase == .load, rules >= .effects {
+    if phase == .load, rules.findsStalledClients {
       clients[place].wasOwedAtEnd = isHealthy
       if isReachable, let found = suspicion(of: clients[place], at: now) {
         clients[place].suspicion = found

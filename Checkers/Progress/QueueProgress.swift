@@ -39,10 +39,10 @@ struct QueueProgress: Sendable {
   private var undelivered = 0
   private var undeliveredSince: Instant?
 
-  init(_ plan: QueuePlan, rules: RulesVersion) {
+  init(_ plan: QueuePlan, rules: Rules) {
     self.plan = plan
     deliversToOneConsumer = plan.deliversToOneConsumer
-    takesTurns = rules >= .effects && plan.kind != .stream && !plan.deliversToOneConsumer
+    takesTurns = rules.findsStalledClients && plan.kind != .stream && !plan.deliversToOneConsumer
     canDrop = plan.dropPolicy.messageTTL != nil || plan.dropPolicy.hasLengthLimit
   }
 

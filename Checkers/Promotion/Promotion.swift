@@ -41,6 +41,7 @@ package struct Promotion: Checker {
 
   private let index: HistoryIndex
   private var vacuity: VacuityGuard
+  private var faults: FaultView
   private var queues: [QueueState]
   private var operations = OperationWindow<UInt16>()
 
@@ -48,6 +49,7 @@ package struct Promotion: Checker {
   package init(header: HistoryHeader, criteria: Criteria) {
     index = HistoryIndex(header: header)
     vacuity = VacuityGuard(criteria: criteria)
+    faults = FaultModels(header: header, criteria: criteria).promotions
     queues = header.queues.map { _ in
       QueueState(violations: ViolationLog(limit: criteria.witnessLimit))
     }
@@ -57,6 +59,7 @@ package struct Promotion: Checker {
   @inline(__always)
   package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
     vacuity.observe(event.event)
+    faults.observe(event)
     switch event.event {
     case .invoked(let invocation):
       let queue = try index.place(of: invocation.queue)
@@ -64,7 +67,7 @@ package struct Promotion: Checker {
     case .completed(let operation, let outcome):
       let queue = try operations.close(operation)
       if outcome.isConfirmed { queues[Int(queue)].confirmed += 1 }
-    case .fault(let fault): learn(fault)
+    case .fault(let fault): learn(fault, at: event.at)
     case .broker(let found): try learn(found, at: event.at)
     default: break
     }
@@ -85,8 +88,8 @@ package struct Promotion: Checker {
 
   // MARK: - What may have changed who is there
 
-  private mutating func learn(_ fault: FaultEvent) {
-    guard fault.stage == .began else { return }
+  private mutating func learn(_ fault: FaultEvent, at now: Instant) {
+    guard fault.stage == .began, faults.effects.only(.failures).occur(from: now) else { return }
     guard let kind = FaultKind(rawValue: fault.name) else {
       return trouble(fault.nodes, isOther: true)
     }

@@ -6,7 +6,7 @@ import Operations
 struct ChurnAccount {
   private let template: QueueDescription
   private let queues: [ChurnedQueue]
-  private let hazards: MetadataHazards
+  private let hazards: any MetadataHazards
   private let criteria: Criteria
   /// Whether the cluster was healthy during the audit, so that it hid no queue.
   private let isHealthy: Bool
@@ -18,7 +18,7 @@ struct ChurnAccount {
   private let lastDoubts: [NodeID: Instant]
 
   init(
-    of queues: [ChurnedQueue], template: QueueDescription, hazards: MetadataHazards,
+    of queues: [ChurnedQueue], template: QueueDescription, hazards: any MetadataHazards,
     criteria: Criteria, isHealthy: Bool, mayExpire: @escaping (ChurnedQueue) -> Bool
   ) {
     self.template = template
@@ -30,7 +30,7 @@ struct ChurnAccount {
     allowance = criteria.allowance(of: template.id)
     capacity = allowance.flatMap { allowance in
       guard allowance.policy.dropsHead else { return nil }
-      return criteria.rules < .account
+      return !criteria.rules.keepsAccount
         ? allowance.capacity : Self.capacity(under: allowance, of: template.kind, seenIn: queues)
     }
     lastDoubts = Dictionary(
@@ -73,7 +73,7 @@ struct ChurnAccount {
     let isEmptied = isHealthy && queue.audit == .emptied
     // A transient queue ends with its node, and an exclusive one with its connection.
     if !queue.isDurable, mayHaveDisconnected(queue),
-      queue.audit == .absent || (!isEmptied && hazards.goneNodes.contains(queue.node))
+      queue.audit == .absent || (!isEmptied && hazards.faults.goneNodes.contains(queue.node))
     {
       return .dropped(.transientQueue)
     }
@@ -93,9 +93,7 @@ struct ChurnAccount {
   }
 
   private func mayHaveDisconnected(_ queue: ChurnedQueue) -> Bool {
-    if hazards.mayHaveReached(queue.node, since: queue.began) { return true }
-    guard hazards.hadFault, let doubt = lastDoubts[queue.node] else { return false }
-    return criteria.rules < .effects || doubt >= queue.began
+    hazards.mayHaveDisconnected(queue.node, since: queue.began, lastDoubt: lastDoubts[queue.node])
   }
 
   /// The policy or client choice that can remove a message from a queue without consumers.
@@ -103,13 +101,14 @@ struct ChurnAccount {
     guard let allowance else { return nil }
     let age = queue.audited - (queue.published[message] ?? queue.began)
     if allowance.canExpire(
-      within: age, isDisturbed: hazards.hadNodeFailure || hazards.hadClockFault)
+      within: age, isDisturbed: hazards.faults.hadNodeFailure || hazards.faults.hadClockFault)
     {
       return .messageTTL
     }
     // A full queue drops its oldest message. In a split brain, another master may have kept that.
     let mayBeOldest =
-      criteria.rules < .account || template.kind == .mirrored || !queue.keptPredecessor(of: message)
+      !criteria.rules.keepsAccount || template.kind == .mirrored
+      || !queue.keptPredecessor(of: message)
     if let capacity, mayBeOldest, queue.successors(of: message) >= capacity { return .lengthLimit }
     let published = queue.published[message] ?? queue.began
     return allowance.isTransient

@@ -56,14 +56,14 @@ package struct QueueLifecycle: Checker {
   private let index: HistoryIndex
   private let criteria: Criteria
   private var vacuity: VacuityGuard
-  private var hazards: MetadataHazards
+  private var hazards: any MetadataHazards
   private var templates: [Template]
 
   /// A checker for one history.
   package init(header: HistoryHeader, criteria: Criteria) {
     index = HistoryIndex(header: header)
     self.criteria = criteria
-    hazards = MetadataHazards(header: header, criteria: criteria)
+    hazards = FaultModels(header: header, criteria: criteria).metadata
     vacuity = VacuityGuard(criteria: criteria)
     templates = header.queues.map { _ in Template() }
   }
@@ -125,7 +125,7 @@ package struct QueueLifecycle: Checker {
     of description: QueueDescription, _ template: Template, _ rules: ChurnAccount
   ) -> Finding {
     var tally = Tally(violations: ViolationLog(limit: criteria.witnessLimit))
-    for queue in template.queues where !hazards.goneNodes.contains(queue.node) {
+    for queue in template.queues where !hazards.faults.goneNodes.contains(queue.node) {
       if let deleted = queue.deleted {
         if hazards.isBinding(deleted) {
           judgeDeleted(queue, of: description, template, &tally)
@@ -135,7 +135,7 @@ package struct QueueLifecycle: Checker {
       } else if let declared = queue.declared, mustExist(queue, of: description, template) {
         // A partition can undo a declare, but takes no messages from a queue that still exists.
         let exists =
-          criteria.rules >= .evidence && template.isHealthy && queue.audit == .emptied
+          criteria.rules.exemptionsNeedEvidence && template.isHealthy && queue.audit == .emptied
           && !queue.mayHideMessages
         if hazards.isBinding(declared) || exists {
           judgeDeclared(queue, of: description, template, rules, &tally)
@@ -186,13 +186,14 @@ package struct QueueLifecycle: Checker {
   ) {
     var missing: [Int] = []
     let allowance = criteria.allowance(of: description.id)
-    for message in queue.missing where criteria.rules >= .evidence || allowance?.canLose != true {
+    for message in queue.missing
+    where criteria.rules.exemptionsNeedEvidence || allowance?.canLose != true {
       guard let exemption = rules.exemption(for: message, in: queue) else {
         missing.append(message)
         continue
       }
-      // Since rules 3, the account reports these.
-      guard criteria.rules < .account else { continue }
+      // The account reports these.
+      if criteria.rules.keepsAccount { continue }
       let isCertain = exemption != .transientMessages || description.kind == .plain
       if queue.audit == .emptied { tally.exemptions.add(exemption, hasEvidence: isCertain) }
     }
@@ -210,7 +211,7 @@ package struct QueueLifecycle: Checker {
         + "the first is number \(first)"
       var loss = witness(queue, of: description, problem)
       // It is about a message, although not one that the history's clients published.
-      if criteria.rules >= .evidence { loss.message = .foreign }
+      if criteria.rules.exemptionsNeedEvidence { loss.message = .foreign }
       tally.violations.add(loss)
     }
   }

@@ -7,8 +7,9 @@ extension DeliveryLog {
   mutating func end(
     _ question: Question, _ operation: OperationID, of queue: Int, _ outcome: Outcome, at: Int64
   ) throws(CheckerFailure) {
+    let asker = try session(of: question)
     if case .info = outcome {
-      queues[queue].doubt(question.action, since: question.invokedAt)
+      queues[queue].doubt(question.action, since: question.invokedAt, session: asker)
       if question.action == .get, let session = question.session {
         let place = try place(of: session)
         if !sessions[place].unseen.contains(UInt16(queue)) {
@@ -30,7 +31,9 @@ extension DeliveryLog {
     } else {
       foundEmpty = Int32(queues[queue].empties.count)
       queues[queue].empties.append(
-        .init(operation: operation.rawValue, invokedAt: question.invokedAt, endedAt: at))
+        .init(
+          operation: operation.rawValue, session: asker, invokedAt: question.invokedAt, endedAt: at)
+      )
       if let session = question.session {
         sessions[try place(of: session)].sending.noteLife(after: question.invokedAt)
       }
@@ -66,9 +69,18 @@ extension DeliveryLog {
         DeliveryRecord(
           message: Int32(number), session: Int32(session), sentAfter: min(sentAfter, at),
           roomAfter: min(sent.roomAfter, at), receivedAt: at, previous: messages[number].last,
-          isFlagged: receipt.redelivered))
+          isFlagged: receipt.redelivered, isPushed: asked == nil))
       messages[number].last = Int32(deliveries.count - 1)
+      if let asked {
+        queues[queue].gets.appendToLong(
+          .init(
+            delivery: messages[number].last, operation: asked.operation, invokedAt: asked.invokedAt)
+        )
+      }
+    } else if !index.receivesDeadLetters(index.header.queues[queue].id) {
+      queues[queue].strays.append(.init(message: receipt.message, at: at))
     }
+    if receipt.tag < sessions[session].held.highest { sessions[session].hasOrderedTags = false }
     // What comes on a lost session is held by nobody.
     if sessions[session].isLost {
       if slot != .none { deliveries[Int(slot.rawValue)].end = .abandoned }
@@ -119,7 +131,7 @@ extension DeliveryLog {
     guard !sessions[place].returning.isEmpty else { return }
     let returning = sessions[place].returning
     sessions[place].returning = []
-    if disturbedFrom != .max, rules < .effects { return }
+    if disturbedFrom != .max, !rules.judgesAfterDisturbances { return }
     for delivery in returning {
       if deliveries[Int(delivery)].endedAt < invokedAt, self.queue(of: delivery) == queue {
         var back = answer

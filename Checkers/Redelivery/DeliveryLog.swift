@@ -11,10 +11,11 @@ struct DeliveryLog: Sendable {
     case publish(queue: Int, Int32)
     case question(queue: Int, Question)
     case consume(queue: Int, prefetch: UInt16, invokedAt: Int64, hidden: Int)
-    case cancel(queue: Int)
+    case cancel(queue: Int, invokedAt: Int64)
   }
   /// A get, take or drain that has not ended.
   struct Question: Sendable {
+    var operation: UInt32
     var action: Action
     var invokedAt: Int64
     var session: SessionID?
@@ -31,11 +32,13 @@ struct DeliveryLog: Sendable {
   var table = ValueTable()
   var operations = OperationWindow<OpenOperation>()
   var isOver = false
+  /// When the last phase began.
+  private(set) var endedAt = Int64.min
   /// Set in the log of a calm period after the first disturbance: when that period ends.
   var laterPeriodEnd: Int64?
-  let rules: RulesVersion
+  let rules: Rules
 
-  init(header: HistoryHeader, rules: RulesVersion = .current) {
+  init(header: HistoryHeader, rules: Rules = Rules()) {
     self.rules = rules
     disturbance = BrokerDisturbance(rules: rules)
     index = HistoryIndex(header: header)
@@ -64,11 +67,14 @@ struct DeliveryLog: Sendable {
     case .sessionOpened(let opening):
       let place = try place(of: opening.session)
       sessions[place].owner = opening
+      sessions[place].openedAt = at
       sessions[place].sending.noteLife(after: at)
     case .sessionLost(let session, _): try lose(session, at: at)
     case .broker(let event): try learn(event, at: at)
-    case .phase(.done): isOver = true
-    case .answered, .returned, .fault, .watched, .phase: break
+    case .phase(let phase):
+      endedAt = at
+      if phase == .done { isOver = true }
+    case .answered, .returned, .fault, .watched: break
     }
   }
 
@@ -76,8 +82,22 @@ struct DeliveryLog: Sendable {
   mutating func finish() throws(CheckerFailure) {
     try index.validate()
     for case .question(let queue, let question) in operations.all {
-      queues[queue].doubt(question.action, since: question.invokedAt)
+      let session = try session(of: question)
+      queues[queue].doubt(question.action, since: question.invokedAt, session: session)
     }
+    for queue in queues.indices {
+      for (place, stray) in queues[queue].strays.enumerated() {
+        guard let number = table.value(of: stray.message), case let message = messages[Int(number)],
+          message.queue == queue, message.invokedAt == stray.at
+        else { continue }
+        queues[queue].strays[place].simultaneous = number
+      }
+    }
+  }
+
+  mutating func session(of question: Question) throws(CheckerFailure) -> Int32 {
+    guard let session = question.session else { return -1 }
+    return Int32(try place(of: session))
   }
 
   // MARK: - Operations
@@ -106,9 +126,12 @@ struct DeliveryLog: Sendable {
         queue: queue, prefetch: prefetch, invokedAt: at, hidden: queues[queue].hidden.count)
       let most = prefetch == 0 ? Int.max : Int(prefetch)
       queues[queue].hidden.append(.init(since: at, most: most, session: -1))
-    case .cancel: open = .cancel(queue: queue)
+    case .cancel: open = .cancel(queue: queue, invokedAt: at)
     case .get, .take, .drain:
-      open = .question(queue: queue, Question(action: invocation.action, invokedAt: at))
+      open = .question(
+        queue: queue,
+        Question(operation: invocation.operation.rawValue, action: invocation.action, invokedAt: at)
+      )
     }
     try operations.open(invocation.operation, open)
   }
@@ -122,9 +145,12 @@ struct DeliveryLog: Sendable {
       let place = try place(of: written.session)
       sessions[place].sending.consume(prefetch: prefetch, invokedAt: invokedAt)
       queues[queue].hidden[hidden].session = Int32(place)
-    case .cancel(let queue):
+      queues[queue].requests.append(
+        .init(action: .consume(prefetch: prefetch), session: Int32(place), invokedAt: invokedAt))
+    case .cancel(let queue, let invokedAt):
       let session = Int32(try place(of: written.session))
       queues[queue].cancelConsumer(of: session)
+      queues[queue].requests.append(.init(action: .cancel, session: session, invokedAt: invokedAt))
     case .publish: break
     case nil:
       guard operations.isPast(written.operation) else {
@@ -140,13 +166,19 @@ struct DeliveryLog: Sendable {
   ) throws(CheckerFailure) {
     switch try operations.close(operation) {
     case .publish(let queue, let message):
+      if case .fail = outcome { messages[Int(message)].hasFailed = true }
       guard case .ok = outcome else { return }
       messages[Int(message)].confirmedAt = at
       queues[queue].confirmed += 1
-    case .consume(let queue, _, let invokedAt, let hidden):
-      if case .fail = outcome { queues[queue].hidden[hidden].most = 0 }
+    case .consume(let queue, let prefetch, let invokedAt, let hidden):
+      if case .fail = outcome {
+        queues[queue].hidden[hidden].most = 0
+      } else if queues[queue].hidden[hidden].session < 0 {
+        queues[queue].requests.append(
+          .init(action: .consume(prefetch: prefetch), session: -1, invokedAt: invokedAt))
+      }
       if case .ok(.message(let receipt)) = outcome {
-        let question = Question(action: .get, invokedAt: invokedAt)
+        let question = Question(operation: operation.rawValue, action: .get, invokedAt: invokedAt)
         try receive(receipt, from: queue, at: at, asked: question)
       }
     case .cancel: break

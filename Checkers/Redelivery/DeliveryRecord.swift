@@ -11,6 +11,8 @@ struct MessageRecord: Sendable {
   var confirmedAt = Int64.max
   /// Its latest delivery from the queue that it was published to; -1 for none.
   var last: Int32 = -1
+  /// Whether the publish definitely failed.
+  var hasFailed = false
 
   /// Whether the broker promised anything.
   var isConfirmed: Bool { confirmedAt != .max }
@@ -51,6 +53,7 @@ struct DeliveryRecord: Sendable {
   var previous: Int32
   var end = End.held
   var isFlagged: Bool
+  var isPushed = false
 
   /// Whether its consumer did what the message asked for.
   var isEffect: Bool { end == .acked || end == .taken }

@@ -5,6 +5,9 @@ import Operations
 struct DeliverySession: Sendable {
   /// Whose it is; nil if the history does not open it.
   var owner: SessionOpening?
+  var openedAt = Int64.min
+  /// Whether its delivery tags agree with the order of the history.
+  var hasOrderedTags = true
   /// When it was lost, in nanoseconds; nil unless that was before the run was done.
   private(set) var lostAt: Int64?
   /// Since when what it receives can have been sent.

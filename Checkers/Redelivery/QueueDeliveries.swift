@@ -6,9 +6,34 @@ struct QueueDeliveries: Sendable {
   /// An answer that there was nothing in the queue.
   struct Empty: Sendable {
     var operation: UInt32
+    /// -1 if the history does not name it.
+    var session: Int32 = -1
     var invokedAt: Int64
     var endedAt: Int64
   }
+  /// A get or take that brought a message.
+  struct Get: Sendable {
+    var delivery: Int32
+    var operation: UInt32
+    var invokedAt: Int64
+  }
+
+  /// A consume, a cancel, or a dequeue without an answer.
+  struct Request: Sendable {
+    var action: Action
+    /// -1 if the history does not name it.
+    var session: Int32
+    var invokedAt: Int64
+  }
+
+  /// The delivery of a message that had not been published to the queue.
+  struct Stray: Sendable {
+    var message: MessageID
+    var at: Int64
+    /// The message's number if its publish has the same instant, and so may have come first.
+    var simultaneous: Int32?
+  }
+
   /// Something that may hold messages that nobody saw.
   struct Hidden: Sendable {
     var since: Int64
@@ -33,6 +58,9 @@ struct QueueDeliveries: Sendable {
   var confirmed = 0
   var empties: [Empty] = []
   var hidden: [Hidden] = []
+  var gets: [Get] = []
+  var requests: [Request] = []
+  var strays: [Stray] = []
   var returns: [Return] = []
   /// When it was proved empty, in order.
   var proofs: [Int64] = []
@@ -47,7 +75,8 @@ struct QueueDeliveries: Sendable {
   }
 
   /// A get, take or drain may have brought something that nobody saw.
-  mutating func doubt(_ action: Action, since: Int64) {
+  mutating func doubt(_ action: Action, since: Int64, session: Int32) {
+    requests.append(Request(action: action, session: session, invokedAt: since))
     switch action {
     case .get: hidden.append(Hidden(since: since, most: 1, session: -1))
     case .take:

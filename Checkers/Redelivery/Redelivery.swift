@@ -16,7 +16,7 @@ package struct Redelivery: Checker {
 
   private let criteria: Criteria
   private var vacuity: VacuityGuard
-  private var log: DeliveryLog
+  private(set) var log: DeliveryLog
   private var drops: PossibleDrops
   private var faults: FaultEffectTracker
 
@@ -26,7 +26,7 @@ package struct Redelivery: Checker {
     self.criteria = criteria
     vacuity = VacuityGuard(criteria: criteria)
     log = DeliveryLog(header: header, rules: criteria.rules)
-    drops = PossibleDrops(criteria: criteria)
+    drops = PossibleDrops(header: header, criteria: criteria)
     faults = FaultEffectTracker(header: header, plan: criteria.liveness)
   }
 
@@ -43,7 +43,7 @@ package struct Redelivery: Checker {
   package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
     try log.finish()
     var report = CheckerReport(findings: [], measures: [])
-    let effects = criteria.rules >= .effects ? faults.effects : nil
+    let effects = criteria.rules.judgesAfterDisturbances ? faults.effects : nil
     for place in log.queues.indices { conclude(place, under: effects, into: &report) }
     return report
   }
@@ -181,7 +181,7 @@ package struct Redelivery: Checker {
   }
 
   private var calmTime: String {
-    criteria.rules >= .effects ? "outside a disturbance" : "before the first disruption"
+    criteria.rules.judgesAfterDisturbances ? "outside a disturbance" : "before the first disruption"
   }
 
   /// For the guarantees that are judged only in calm periods.

@@ -9,17 +9,44 @@ struct AppliedEntries: Sendable {
   /// By the queue's name in a history; each node's in the order in which it applied them.
   private var entries: [String: [AppliedEntry]] = [:]
 
+  private var events: [String: [RaftEvent]] = [:]
+  private(set) var recordsEvents = false
+
   init(_ traces: ReplicaTraces) {
     for (node, bytes) in traces.files {
       var reader = TraceReader(node: node)
       for line in bytes.split(separator: UInt8(ascii: "\n")) {
         if let (queue, entry) = reader.read(line) { entries[queue, default: []].append(entry) }
       }
+      for (queue, event) in reader.events { events[queue, default: []].append(event) }
+      recordsEvents = recordsEvents || reader.recordsEvents
       gap = gap ?? reader.gapAtEnd.map { "the trace of \(node) \($0)" }
     }
   }
 
   var isEmpty: Bool { entries.isEmpty }
+
+  /// Whether a kind of event is missing that every run with replicas has. An unknown release may
+  /// lack a traced function.
+  var lacksEvents: Bool {
+    // order-free: a set
+    let all = events.values.joined()
+    let needsVotes = all.contains { $0.kind == .leader && $0.members.count > 1 }
+    let expected: [RaftEvent.Kind] =
+      [.recover, .leader, .commit] + (needsVotes ? [.voteRequest, .voted] : [])
+    return recordsEvents && !Set(all.map(\.kind)).isSuperset(of: expected)
+  }
+
+  /// Those of all the queue's logs.
+  func events(of queue: String) -> [RaftEvent] { events[queue] ?? [] }
+
+  /// Nil for traces of version 1, and for a queue that had several logs.
+  func raftTrace(of queue: String) -> RaftTrace? {
+    guard let events = events[queue], case let logs = logs(of: queue), logs.count == 1 else {
+      return nil
+    }
+    return RaftTrace(entries: logs[0], events: events)
+  }
 
   /// One list for each Raft log of a queue. A queue that is deleted and declared again starts
   /// another log, with a new first entry.
@@ -45,6 +72,10 @@ private struct TraceReader {
   private var position = Position.beforeSection
   private var nextNumber = 0
   private var queues: [String] = []
+  /// By queue: the term in which this node leads it now.
+  private var ledTerms: [Int: Int] = [:]
+  private(set) var events: [(queue: String, event: RaftEvent)] = []
+  private(set) var recordsEvents = false
   private var gap: String?
 
   init(node: NodeID) { self.node = node }
@@ -65,14 +96,16 @@ private struct TraceReader {
       guard position == .inSection, fields.count == 1 else { return note(gap: "has a gap") }
     }
     nextNumber += 1
-    if let entry = AppliedEntry(fields.dropFirst(), on: node), let queue = fields[2].number,
+    if var entry = AppliedEntry(fields.dropFirst(), on: node), let queue = fields[2].number,
       queue < queues.count
     {
+      entry.isCommittedByItsLeader = ledTerms[queue] == entry.term
       return (queues[queue], entry)
     }
     switch fields.dropFirst().first?.text {
     case "queue" where fields.count == 5:
       queues.append(QualifiedName.of(fields[4].text, in: fields[3].text))
+    case "raft": readEvent(fields)
     case "end": position = .atEnd
     case "gap": return note(gap: "lacks an entry that could not be decoded")
     default: position = .afterMalformedLine
@@ -80,9 +113,20 @@ private struct TraceReader {
     return nil
   }
 
+  private mutating func readEvent(_ fields: [ArraySlice<UInt8>]) {
+    guard let event = RaftEvent(Array(fields.dropFirst(3)), on: node), let queue = fields[2].number,
+      queue < queues.count
+    else { return position = .afterMalformedLine }
+    ledTerms[queue] = event.kind == .leader || event.kind == .commit ? event.term : nil
+    // After a gap, two lines in a row need not be two events in a row.
+    if gap == nil { events.append((queues[queue], event)) }
+  }
+
   private mutating func readMarker(_ text: String) {
     switch text {
-    case "stoat-trace\t1":
+    case "stoat-trace\t1", "stoat-trace\t2":
+      recordsEvents = text.last == "2"
+      ledTerms = [:]
       position = .inSection
       nextNumber = 0
       queues = []
@@ -94,6 +138,7 @@ private struct TraceReader {
 
   private mutating func note(gap reason: String) -> (queue: String, entry: AppliedEntry)? {
     gap = gap ?? reason
+    ledTerms = [:]
     return nil
   }
 }

@@ -1,3 +1,4 @@
+import Environment
 import Operations
 
 /// One application of a Raft entry by one replica: a line of a trace.
@@ -22,6 +23,11 @@ struct AppliedEntry: Sendable {
   let removed: [Int]
   /// How many messages the previous entry removed from the head of the backlog.
   let droppedCount: Int
+  /// Whether a state around the previous entry was too large to copy, so that its removals are
+  /// unknown.
+  let isSampled: Bool
+  /// Whether the replica applied it while it led the entry's term.
+  var isCommittedByItsLeader = false
   /// The ID of the message, or the text of another command.
   let subject: ArraySlice<UInt8>
 
@@ -42,6 +48,7 @@ struct AppliedEntry: Sendable {
     stateDigest = UInt32(truncatingIfNeeded: state)
     let removals = fields[first + 7].split(separator: UInt8(ascii: ","))
     removed = removals.compactMap(\.number)
+    isSampled = fields[first + 7].first == UInt8(ascii: "?")
     droppedCount = removals.last { $0.first == UInt8(ascii: "+") }?.dropFirst().number ?? 0
     subject = fields[first + 8]
   }
@@ -49,6 +56,14 @@ struct AppliedEntry: Sendable {
   /// Nil for another command, and for a message that Stoat's clients did not publish.
   var message: MessageID? {
     action == .other ? nil : UInt64(subject.text).map(MessageID.init(rawValue:))
+  }
+
+  /// The nodes that a command such as `{nodeup,r2@n2}` names; nil for a command of another name.
+  func nodes(of name: String) -> [String]? {
+    guard action == .other, subject.dropFirst().starts(with: name.utf8) else { return nil }
+    return subject.split(separator: UInt8(ascii: "@")).dropFirst().map { host in
+      host.prefix { !",]}'".utf8.contains($0) }.text
+    }.sorted()
   }
 
   func hasSameCommand(as other: AppliedEntry) -> Bool {
@@ -75,5 +90,13 @@ extension ArraySlice<UInt8> {
       value = value * 10 + Int(byte - UInt8(ascii: "0"))
     }
     return value
+  }
+}
+
+extension Instant {
+  /// `origin` is the start of the history in Unix nanoseconds.
+  init(unixMilliseconds: Int, origin: Int64) {
+    let milliseconds = Int64(unixMilliseconds) - origin / 1_000_000
+    self.init(nanoseconds: min(max(0, milliseconds), 1 << 40) * 1_000_000)
   }
 }

@@ -68,8 +68,8 @@ extension LogComparison.Divergence {
         + "\(second) applied \(other.command) in term \(other.term)"
       : "same command, different state: \(one.node) and \(second) applied "
         + (cause?.command ?? "an entry that no trace has")
-    let milliseconds = Int64((cause ?? one).unixMilliseconds) - origin / 1_000_000
-    let time = Instant(nanoseconds: min(max(0, milliseconds), 1 << 40) * 1_000_000)
+        + (one.isSampled ? " (the states were only sampled, so they may differ earlier)" : "")
+    let time = Instant(unixMilliseconds: (cause ?? one).unixMilliseconds, origin: origin)
     return Witness(
       from: time, to: time,
       text: WitnessText("the replicas of \(queue) differ at Raft index \(index), with \(details)"))

@@ -20,10 +20,13 @@ package struct LossLocator {
 
   package init(_ traces: ReplicaTraces) { applied = AppliedEntries(traces) }
 
+  init(_ applied: AppliedEntries) { self.applied = applied }
+
   /// In the order of `messages`; nil where a gap in the traces leaves it open.
   package func locate(_ messages: [MessageID], in queue: String) -> [Location?] {
     let entries = applied.logs(of: queue).last ?? []
     let wanted = Set(messages)
+    let isSampled = entries.contains(where: \.isSampled)
     let enqueues = Dictionary(grouping: entries.filter { $0.message.map(wanted.contains) == true })
     {
       $0.message
@@ -55,7 +58,7 @@ package struct LossLocator {
           command: other.hasSameCommand(as: last) ? "it as a duplicate" : other.command)
       }
       guard let index = removals[last.index]?.map(\.index).min() else {
-        return applied.gap == nil ? .enqueued(index: last.index) : nil
+        return applied.gap == nil && !isSampled ? .enqueued(index: last.index) : nil
       }
       let nodes = (removals[last.index] ?? []).filter { $0.index == index }.nodes
       let command = applications(of: index - 1).first { $0.node == nodes[0] }?.command
@@ -70,7 +73,7 @@ package struct LossLocator {
   {
     var seen: Set<Int> = []
     let log = entries.filter { seen.insert($0.index).inserted }.sorted { $0.index < $1.index }
-    guard log.last?.index == log.count else { return [] }
+    guard log.last?.index == log.count, !log.contains(where: \.isSampled) else { return [] }
     var backlog: [Int] = []
     var drops: [(index: Int, entry: AppliedEntry)] = []
     for entry in log {

@@ -2,7 +2,7 @@ import Environment
 package import Harness
 package import Operations
 
-/// Checks that the replicas of a quorum queue apply the same commands and reach the same states.
+/// Checks that the replicas of a quorum queue keep Raft's rules and reach the same states.
 ///
 /// It reads the traces in `Criteria`, and has no findings without them.
 package struct StateMachineSafety: Checker {
@@ -12,14 +12,19 @@ package struct StateMachineSafety: Checker {
   private let header: HistoryHeader
   private let criteria: Criteria
   private var vacuity: VacuityGuard
+  private var faults: FaultEffectTracker
 
   package init(header: HistoryHeader, criteria: Criteria) {
     self.header = header
     self.criteria = criteria
     vacuity = VacuityGuard(criteria: criteria)
+    faults = FaultEffectTracker(header: header, plan: criteria.liveness)
   }
 
-  package mutating func observe(_ event: TimedEvent) { vacuity.observe(event.event) }
+  package mutating func observe(_ event: TimedEvent) {
+    vacuity.observe(event.event)
+    faults.observe(event)
+  }
 
   package mutating func observe(_ events: Span<TimedEvent>) {
     if criteria.traces == nil { return }
@@ -29,12 +34,14 @@ package struct StateMachineSafety: Checker {
   package mutating func conclude() -> CheckerReport {
     var report = CheckerReport(findings: [], measures: [])
     guard let applied = criteria.traces.map(AppliedEntries.init) else { return report }
+    let lacksEvents = applied.lacksEvents
     for queue in header.queues where Guarantee.stateMachineSafety.applies(to: queue) {
       let logs = applied.logs(of: queue.name)
       let comparisons = logs.map(LogComparison.init)
       let compared = comparisons.reduce(0) { $0 + $1.comparedCount }
       report.measures.append(Measure(.comparedEntries, queue: queue.id, .count(compared)))
       var log = ViolationLog(limit: criteria.witnessLimit)
+      for witness in raftViolations(of: queue, in: applied) { log.add(witness) }
       if let divergence = comparisons.lazy.compactMap(\.divergence).first {
         log.add(divergence.witness(of: queue.name, origin: header.originUnixNanoseconds))
         let key: MeasureKey =
@@ -44,8 +51,13 @@ package struct StateMachineSafety: Checker {
       let untraced = criteria.storage?.first { replica in
         replica.queue == queue.name && !logs.joined().contains { $0.node == replica.node }
       }.map { "the trace of \($0.node) has no entry of its replica" }
-      let doubt = applied.gap ?? (applied.isEmpty ? "the traces have no entry" : untraced)
       let replicas = comparisons.map(\.replicaCount).max() ?? 0
+      let leaders = applied.events(of: queue.name).filter { $0.kind == .leader }
+      let lacksVotes =
+        applied.recordsEvents && (leaders.isEmpty || leaders.contains { $0.support == nil })
+      let blind =
+        replicas > 1 && (lacksEvents || lacksVotes) ? "the traces lack elections or commits" : nil
+      let doubt = applied.gap ?? (applied.isEmpty ? "the traces have no entry" : untraced ?? blind)
       report.findings.append(
         vacuity.finding(
           .stateMachineSafety, of: queue.id, log, confirmed: .max,
@@ -54,5 +66,26 @@ package struct StateMachineSafety: Checker {
           doubt: doubt))
     }
     return report
+  }
+
+  private func raftViolations(of queue: QueueDescription, in applied: AppliedEntries) -> [Witness] {
+    let events = applied.events(of: queue.name)
+    func time(_ event: RaftEvent) -> Instant {
+      Instant(unixMilliseconds: event.unixMilliseconds, origin: header.originUnixNanoseconds)
+    }
+    let damaged = faults.effects.only([.dataDestroyed]).incidents.flatMap(\.nodes)
+    // The nodes' clocks cannot date a fault, but such a fault ends with a restart.
+    let restarts = events.filter { $0.kind == .recover && damaged.contains($0.node) }
+      .grouped(by: \.node).compactMap { $0.dropFirst().first }
+    let safety = RaftSafety(events, in: applied.raftTrace(of: queue.name)) { event in
+      restarts.contains { $0.node == event.node && $0.unixMilliseconds <= event.unixMilliseconds }
+    }
+    return safety.violations.map { violation in
+      let at = time(violation.event)
+      var witness = Witness(
+        from: at, to: at, text: WitnessText("in \(queue.name), \(violation.text)"))
+      witness.raftFailure = violation.failure
+      return witness
+    }
   }
 }

@@ -26,17 +26,17 @@ struct RoutingAccount {
   private let template: QueueDescription
   private let queues: [BoundQueue]
   private let stability: ClusterStability
-  private let witnessLimit: Int
+  private let criteria: Criteria
 
   init(
     of messages: [RoutedMessage], in queues: [BoundQueue], template: QueueDescription,
-    _ stability: ClusterStability, witnessLimit: Int
+    _ stability: ClusterStability, criteria: Criteria
   ) {
     account = QueueAccount(queue: template.id)
     self.template = template
     self.queues = queues
     self.stability = stability
-    self.witnessLimit = witnessLimit
+    self.criteria = criteria
     for message in messages where !message.isReturned {
       if let end = message.end { place(message, during: message.start...max(message.start, end)) }
     }
@@ -56,7 +56,9 @@ struct RoutingAccount {
       else { continue }
       if case .dropped = placement { continue }
       account.missing.append(.init(id, in: .bound(number: queue.number), placement))
-      guard placement == .lost, let audit, account.witnesses.count < witnessLimit else { continue }
+      guard placement == .lost, let audit, account.witnesses.count < criteria.witnessLimit else {
+        continue
+      }
       let text =
         "a message to \(queue.name(template)), published at \(span.lowerBound.text), "
         + "was confirmed and never delivered"
@@ -81,7 +83,7 @@ struct RoutingAccount {
         record(candidate.ifRouted, of: message, candidate, isSole: true)
       } else if candidate.isBound {
         record(placement(in: candidate), of: message, candidate, isSole: false)
-      } else if stability.effects != nil {
+      } else if criteria.rules.countsUndecidedCopies {
         record(nil, of: message, candidate, isSole: false)
       }
     }
@@ -124,7 +126,8 @@ struct RoutingAccount {
     return Candidate(
       queue: index, isBound: isBound, audit: audit,
       ifRouted: outcome(in: queue, since: message.start, audit: audit, isReplicated: isReplicated),
-      reach: isReplicated ? .reachable : stability.reach(of: home, from: message.node, in: span))
+      reach: isReplicated
+        ? .reachable : stability.model.reach(of: home, from: message.node, in: span))
   }
 
   private func outcome(
@@ -134,7 +137,7 @@ struct RoutingAccount {
     let later = start...max(start, end)
     if !queue.isDurable {
       let hasEnded = audit == nil && !queue.owesAudit(since: start, stability)
-      let survival = stability.survival(ofTransientOn: queue.location(at: start), in: later)
+      let survival = stability.model.survival(ofTransientOn: queue.location(at: start), in: later)
       if hasEnded || survival == .unreachable { return .dropped(.transientQueue) }
       if survival == .uncertain { return nil }
     } else if !isReplicated, stability.disturbances(in: later).contains(where: \.destroysData) {
@@ -151,7 +154,8 @@ struct RoutingAccount {
       return account.undecided.append(.init(message.id, in: .bound(number: queue.number)))
     }
     account.missing.append(.init(message.id, in: .bound(number: queue.number), placement))
-    guard placement == .lost, let audit = candidate.audit, account.witnesses.count < witnessLimit
+    guard placement == .lost, let audit = candidate.audit,
+      account.witnesses.count < criteria.witnessLimit
     else { return }
     let problem =
       isSole

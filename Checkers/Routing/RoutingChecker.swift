@@ -119,10 +119,10 @@ package struct RoutingChecker: Checker {
         }
         if tally.uncertain - before == max(1, template.queues.count) { unjudged += 1 }
       }
-      if criteria.rules >= .account {
+      if criteria.rules.keepsAccount {
         let placed = RoutingAccount(
           of: template.messages, in: template.queues, template: template.description, stability,
-          witnessLimit: criteria.witnessLimit)
+          criteria: criteria)
         accounts.append(placed.account)
       }
       tally.misroutes.add(tally.losses)
@@ -139,7 +139,7 @@ package struct RoutingChecker: Checker {
           ? nil : "\(tally.unaudited, "message") may be in queues that were not audited"
       ).exempting(
         [ExemptionCount(.destroyedReplicas, count: tally.destroyed, hasEvidence: false)],
-        under: .current)
+        under: Rules())
     }
     var report = CheckerReport(findings: findings, measures: [])
     report.sideAccounts = accounts

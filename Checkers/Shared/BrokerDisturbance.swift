@@ -6,7 +6,7 @@ package import Operations
 /// dating a delivery by its prefetch. `FaultEffects` decides what a later fault excuses.
 ///
 /// Brokers are disturbed from the first fault on that has one of the `disturbances` as its effect,
-/// whatever its stage; before rules 4, from any fault on. If before that
+/// whatever its stage. If before that
 /// fault a node was seen down, out of service, started again or without sight of another one, a
 /// partition was reported, several nodes led a queue or its leader changed, nobody knows how long
 /// before that it began, so that all of the history counts as disturbed. What is seen before the
@@ -30,10 +30,10 @@ package struct BrokerDisturbance: Sendable {
   private var receiving: [Bool] = []
 
   private let ignoresClientFaults: Bool
-  private let rules: RulesVersion
+  private let rules: Rules
 
   /// With `ignoresClientFaults`, it tells only since when the nodes themselves may have failed.
-  package init(rules: RulesVersion = .current, ignoresClientFaults: Bool = false) {
+  package init(rules: Rules = Rules(), ignoresClientFaults: Bool = false) {
     self.rules = rules
     self.ignoresClientFaults = ignoresClientFaults
   }
@@ -80,7 +80,7 @@ package struct BrokerDisturbance: Sendable {
     if fault.stage == .skipped { return false }
     if fault.stage == .began { recounts += 1 }
     if ignoresClientFaults, fault.sparesNodes { return false }
-    if rules >= .effects, let kind = FaultKind(rawValue: fault.name),
+    if rules.ignoresHarmlessFaults, let kind = FaultKind(rawValue: fault.name),
       !kind.effects.contains(where: [FaultEffect].disturbances.contains)
     {
       return false

@@ -108,6 +108,6 @@ public struct VacuityGuard: Sendable {
 extension Criteria {
   /// The reason to call a guarantee not tested if most of its cases were beyond judgement.
   func untestedReason(unjudged: Int, of total: Int, _ cases: String) -> String? {
-    rules >= .effects && unjudged * 2 > total ? "\(unjudged) of \(total) \(cases)" : nil
+    rules.needsMostCasesJudged && unjudged * 2 > total ? "\(unjudged) of \(total) \(cases)" : nil
   }
 }

@@ -41,8 +41,6 @@ package struct SingleActive: Checker {
   }
   private struct QueueState: Sendable {
     let isSingleActive: Bool
-    /// These count only if the brokers turn out to have been undisturbed at the time.
-    var undisturbed: ViolationLog
     var disturbed: ViolationLog
     /// What broke the lower limit, unless a failure that is observed later explains it.
     var suspects: [Witness] = []
@@ -61,10 +59,11 @@ package struct SingleActive: Checker {
 
   private let index: HistoryIndex
   private let isNeeded: Bool
+  private let witnessLimit: Int
   private var vacuity: VacuityGuard
-  private let rules: RulesVersion
+  private let rules: Rules
   private var disturbance: BrokerDisturbance
-  private var faults: FaultEffectTracker
+  private var faults: FaultView
   private var queues: [QueueState]
   private var sessions: [SessionID: Session] = [:]
   private var operations = OperationWindow<OpenOperation>()
@@ -75,13 +74,14 @@ package struct SingleActive: Checker {
     index = HistoryIndex(header: header)
     isNeeded = !criteria.singleActiveQueues.isEmpty
     rules = criteria.rules
-    disturbance = BrokerDisturbance(rules: rules, ignoresClientFaults: rules >= .evidence)
-    faults = FaultEffectTracker(header: header, plan: criteria.liveness)
+    witnessLimit = criteria.witnessLimit
+    disturbance = BrokerDisturbance(rules: rules, ignoresClientFaults: rules.clientFaultsSpareNodes)
+    faults = FaultModels(header: header, criteria: criteria).singleActive
     vacuity = VacuityGuard(criteria: criteria)
     let log = ViolationLog(limit: criteria.witnessLimit)
     queues = header.queues.map { queue in
       QueueState(
-        isSingleActive: criteria.singleActiveQueues.contains(queue.id), undisturbed: log,
+        isSingleActive: criteria.singleActiveQueues.contains(queue.id),
         disturbed: log)
     }
   }
@@ -108,15 +108,14 @@ package struct SingleActive: Checker {
         judgement: .notExercised("the queue was not declared with a single active consumer"),
         exercises: exercises)
     }
-    var log = queue.disturbed
-    if !disturbance.cameUnplanned {
-      log = queue.undisturbed
-      log.add(queue.disturbed)
-    }
+    var calm = ViolationLog(limit: witnessLimit)
     let failures = faults.effects.only(Self.causes, in: EffectScope(consumersOf: description))
     for suspect in queue.suspects where !failures.occur(from: suspect.from, to: suspect.to) {
-      log.add(suspect)
+      calm.add(suspect)
     }
+    var (log, rest) =
+      rules.judgesAfterDisturbances ? (queue.disturbed, calm) : (calm, queue.disturbed)
+    log.add(rest)
     let letters = index.receivesDeadLetters(id) ? queue.contested : 0
     return vacuity.finding(
       .singleActive, of: id, log, confirmed: queue.confirmed + letters, exercises: exercises,
@@ -217,8 +216,8 @@ package struct SingleActive: Checker {
       publishedAt: publish?.at.nanoseconds ?? .min, recounts: recounts)
     guard queues[queue].isSingleActive else { return }
     if queues[queue].subscribers > 1 { queues[queue].contested += 1 }
-    let isUndisturbed = rules >= .effects ? queues[queue].quietFrom < at : disturbance.isNone
-    if rules >= .effects, queues[queue].isQuiet != isUndisturbed {
+    let isUndisturbed = queues[queue].quietFrom < at
+    if queues[queue].isQuiet != isUndisturbed {
       queues[queue].isQuiet = isUndisturbed
       queues[queue].alternations.reset()
     }
@@ -231,10 +230,8 @@ package struct SingleActive: Checker {
     let limit = isUndisturbed ? Self.undisturbedLimit : Self.disturbedLimit
     for steps in queues[queue].alternations.add(step, limit: limit) {
       let witness = self.witness(of: steps, queue: queue)
-      if isUndisturbed, rules >= .effects {
+      if isUndisturbed {
         queues[queue].suspects.append(witness)
-      } else if isUndisturbed {
-        queues[queue].undisturbed.add(witness)
       } else {
         queues[queue].disturbed.add(witness)
       }

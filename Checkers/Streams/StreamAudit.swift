@@ -30,11 +30,15 @@ struct StreamAudit {
   private var exemptions: [ExemptionCount] = []
 
   init(
-    _ log: StreamLog, resends: Resends?, causes: StreamResendCauses, drainBegan: Instant?,
+    _ log: StreamLog, resends: Resends?, causes: FaultView, drainBegan: Instant?,
     criteria: Criteria
   ) {
     self.log = log
-    explainsResend = criteria.rules >= .account ? causes.explanation(for: log.queue) : nil
+    // A channel resends its unconfirmed publishes when the stream gets a new writer.
+    let failures = causes.effects.only(.failures, in: EffectScope(type: .stream, queue: log.queue))
+    explainsResend =
+      criteria.rules.checksStreamDuplicates
+      ? { failures.occur(from: $0.lowerBound, to: $0.upperBound) } : nil
     self.drainBegan = drainBegan
     account = QueueAccount(queue: log.queue)
     (totals, damage) = (log.totals, log.damage)
@@ -238,7 +242,7 @@ struct StreamAudit {
       ?? (finals.isEmpty ? "no log was read to its end" : nil)
     return [
       finding(.atLeastOnce, losses, Exercise(.confirmedMessages, totals.confirmed), doubt: doubt)
-        .exempting(exemptions, under: .current),
+        .exempting(exemptions, under: Rules()),
       finding(.integrity, damage, Exercise(.deliveries, log.reads)),
       finding(.channelOrder, reorderings, Exercise(.orderedPairs, orderedPairs)),
       finding(.stableOffsets, log.conflicts, Exercise(.deliveries, log.rereads), doubt: doubt),

@@ -26,7 +26,7 @@ package struct StreamChecker: AccountingChecker {
   private var sessions: [SessionOpening?] = []
   private var drainBegan: Instant?
   private var isDraining: Bool { drainBegan != nil }
-  private var resendCauses: StreamResendCauses
+  private var resendCauses: FaultView
   private var resends: Resends?
   private var nodes: [NodeID]
 
@@ -35,7 +35,7 @@ package struct StreamChecker: AccountingChecker {
     self.criteria = criteria
     vacuity = VacuityGuard(criteria: criteria)
     nodes = header.nodes
-    resendCauses = StreamResendCauses(header: header, criteria: criteria)
+    resendCauses = FaultModels(header: header, criteria: criteria).streamWriters
     if criteria.allowances.contains(where: \.resendsUnconfirmed) { resends = Resends() }
     for queue in header.queues {
       streams.append(queue.isStream ? logs.count : nil)
@@ -64,7 +64,7 @@ package struct StreamChecker: AccountingChecker {
       logs[publish.stream].messages[publish.place].session = written.session
     case .completed(let operation, let outcome):
       guard let publish = try publishes.close(operation),
-        !isDraining || criteria.rules >= .account
+        !isDraining || criteria.rules.keepsAccount
       else { return }
       logs[publish.stream].complete(publish.place, outcome, at: event.at)
     case .delivered(let delivery):

@@ -48,7 +48,7 @@ import Testing
 
     var criteria = Story.criteria
     criteria.minimumConfirmed = 2
-    if variation == .earlierRules { criteria.rules = .evidence }
+    if variation == .earlierRules { criteria.rules = Rules(.evidence) }
     let report = story.check(criteria)
     #expect(report.failures == [])
     #expect(

@@ -127,7 +127,7 @@ private struct Trace {
       "line": whole.textLines.filter { !$0.hasPrefix("3\t") }.joined(separator: "\n"),
       "end": correct().text, "file": ReplicaTraces.downMarker,
       "limit": correct().text + "\nfull\n" + ReplicaTraces.downMarker, "entry": undecoded.ended,
-      "version": whole.replacing("trace\t1", with: "trace\t2"),
+      "version": whole.replacing("trace\t1", with: "trace\t3"),
       "garbage": whole.replacing("1003", with: "x"),
     ]
     let text = try #require(texts[missing])

@@ -20,6 +20,8 @@ matrix:
     - {scenario: slow-publisher, queue-types: quorum, rabbitmq: 4.2.5}
     - {scenario: surviving-consumer, queue-types: quorum, rabbitmq: 4.3.6}
     - {scenario: surviving-consumer, queue-types: quorum, rabbitmq: 4.2.5}
+    - {scenario: lost-deliveries, queue-types: quorum, rabbitmq: 4.3.6}
+    - {scenario: lost-deliveries, queue-types: quorum, rabbitmq: 4.2.5}
     - {scenario: leader-change-while-down, queue-types: quorum, require: no-orphans, rabbitmq: 4.3.6}
     - {scenario: leader-change-while-down, queue-types: quorum, require: no-orphans, rabbitmq: 4.2.5}
     - {scenario: same-leader-again, queue-types: quorum, rabbitmq: 3.8.9}

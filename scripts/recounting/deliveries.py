@@ -1,7 +1,10 @@
 """Deliveries of one queue: repeats and their flags, what came after an ack, holds, and order."""
 
-from recounting.history import FINAL
+from recounting.history import FINAL, History
 from recounting.sending import lived_after
+
+# Not a figure of results.json: it bounds what the queue specification can add to out-of-order.
+OVERTAKEN_FLAGGED = "overtaken-flagged"
 
 
 def count(ledger, queue):
@@ -30,6 +33,7 @@ def count(ledger, queue):
         "refuted-proofs": sum(proof.is_refuted for proof in ledger.proofs[queue]),
         "taken-in-doubt": len(ledger.taken[queue]),
         "out-of-order": _out_of_order(history, came, moved),
+        OVERTAKEN_FLAGGED: _overtaken_flagged(history, everything, came),
         "lost-dead-letter": sum(1 for id in came if _is_lost_dead_letter(ledger, id, queue)),
     }
     figures |= _repeats(came, moved)
@@ -125,6 +129,21 @@ def _out_of_order(history, came, moved):
         late += latest.get(pair, 0) > message.sequence
         latest[pair] = max(latest.get(pair, 0), message.sequence)
     return late
+
+
+def _overtaken_flagged(history: History, deliveries: list, came: dict) -> int:
+    """Messages that only arrived flagged, and after a later message of the same publisher."""
+    latest: dict[tuple, int] = {}
+    late = set()
+    for delivery in deliveries:
+        if delivery.message not in came:
+            continue
+        invoked = history.messages[delivery.message].invoked
+        pair = (delivery.message.split(".")[0], delivery.session)
+        latest[pair] = max(latest.get(pair, invoked), invoked)
+        if latest[pair] > invoked and all(d.flagged for d in came[delivery.message]):
+            late.add(delivery.message)
+    return len(late)
 
 
 def _is_lost_dead_letter(ledger, id, queue):

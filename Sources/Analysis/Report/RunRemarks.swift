@@ -16,6 +16,18 @@ extension RunResult {
     }
   }
 
+  /// What weakened the check of the queues that were found linearizable; nil if nothing did.
+  var linearizabilityLimits: String? {
+    let passed = queues.filter { $0.finding(.linearizableFIFO)?.judgement == .held }
+    let causes: [(MeasureKey, String)] = [
+      (.unlimitedDeliveries, "an unlimited prefetch hides the order between consumers"),
+      (.unorderedDrops, "messages that a policy may have dropped are left out"),
+      (.unusedPriorities, "all messages had the same priority"),
+    ].filter { key, _ in passed.contains { $0.figure(key) != nil } }
+    if causes.isEmpty { return nil }
+    return "Linearizability was checked only in part: \(causes.map(\.1).joined(separator: "; "))."
+  }
+
   /// What was not counted as a violation: one line per queue type and guarantee.
   var exemptions: [String] {
     queueTypes.flatMap { type in

@@ -103,9 +103,11 @@ package enum HistoryFile {
   /// Writes what a history says of one queue to `path`, which must not exist, as Jepsen EDN.
   /// `mayDrop` says that its plan allows confirmed messages to be missing.
   package static func export(
-    _ reader: HistoryReader, of queue: QueueID, toJepsen path: String, mayDrop: Bool = false
+    _ reader: HistoryReader, of queue: QueueID, toJepsen path: String, mayDrop: Bool = false,
+    lacksEvidence: Bool = false
   ) throws -> HistoryEnding {
-    var export = JepsenExport(queue: queue, of: reader.header, mayDrop: mayDrop)
+    var export = JepsenExport(
+      queue: queue, of: reader.header, mayDrop: mayDrop, lacksEvidence: lacksEvidence)
     let ending = try reader.forEach { export.observe($0) }
     let history: JepsenHistory
     do throws(JepsenError) {

@@ -11,6 +11,8 @@ package enum Capability: Hashable, Sendable {
 
   /// Polling the nodes, which the liveness guarantees and targets such as `leader` need.
   case inspection
+  /// Measuring the files of quorum queue replicas.
+  case replicaFiles
   /// The user's own programs in place of a workload.
   case applications
   /// rabbitmq.conf, advanced.config and plugins.

@@ -32,6 +32,7 @@ extension SystemCapabilities {
     all += plan.queues.map(\.kind).uniqued().compactMap { refusal(of: .queueType($0)) }
     all += refusals(ofClusterIn: plan)
     all += refusals(ofClientsIn: plan)
+    all += refusals(ofRequirementsIn: plan) + refusals(ofTracing: plan)
     all += refusals(of: plan.schedule.steps)
     all += refusals(ofScheduleIn: plan)
     return all.filter { $0.effect != .failedStep } + all.filter { $0.effect == .failedStep }

@@ -35,6 +35,12 @@ extension SystemCapabilities {
         effect: effect)
       system.remove(.option(.trace), because: lack)
     }
+    if case let last = upgrade ?? release, !last.has(.replicaOverviews) {
+      let lack = Limitation(
+        "RabbitMQ \(last) does not report the files of its replicas",
+        remedy: "remove the requirement, or use 3.13 or later", effect: effect)
+      system.remove(.replicaFiles, because: lack)
+    }
     guard let upgrade else { return system }
     system.restrict(to: upgrade, effect: effect)
     if let obstacle = upgrade.obstacle(toUpgradeFrom: release) {
@@ -64,6 +70,12 @@ extension SystemCapabilities {
         "RabbitMQ has no mirrored queues with Khepri", remedy: "use --kinds classic,quorum",
         effect: effect)
       remove(.queueType(.mirrored), because: lack)
+    }
+    if !release.has(.forcedCheckpoints) {
+      let lack = Limitation(
+        "RabbitMQ \(release) writes no checkpoint on request", remedy: "use 4.0 or later",
+        effect: effect)
+      remove(.fault(.checkpoint), because: lack)
     }
     if !release.has(.negativeLimits) {
       let lack = Limitation(

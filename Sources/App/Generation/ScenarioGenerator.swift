@@ -24,6 +24,7 @@ package struct ScenarioGenerator: Sendable {
   package func draft(seed: UInt64) -> ScenarioDraft {
     var draws = Draws(seed: seed, stream: .cluster)
     var base = cluster(&draws)
+    if let aimed = aimedDraft(on: base, seed: seed) { return aimed }
     let mayDestroy =
       base.nodes >= 3 && target.kinds.contains(.quorum)
       && target.faults.contains { $0.destroysData }
@@ -53,6 +54,22 @@ package struct ScenarioGenerator: Sendable {
     // Testing `progress` would take most of a short run.
     if target.profile == .embedded, draws.percent(75) { draft.loadExtension = .zero }
     return draft
+  }
+
+  /// Nil unless the seed draws a situation of the replication suite that the cluster can survive.
+  private func aimedDraft(on cluster: ScenarioDraft, seed: UInt64) -> ScenarioDraft? {
+    guard var opening = SuiteOpening(on: target, seed: seed) else { return nil }
+    var base = cluster
+    base.nodes = opening.nodes
+    var groups = GroupGenerator(
+      target: target, nodes: base.nodes, survivesNodeLoss: false, seed: seed)
+    base.groups = groups.groups()
+    let episode = opening.apply(to: &base)
+    var builder = DraftBuilder(base, target: target)
+    guard base.kinds.contains(.quorum), builder.add(episode) else { return nil }
+    var episodes = EpisodeGenerator(for: base, on: target, seed: seed)
+    builder.addEpisodes(1, from: &episodes)
+    return builder.draft
   }
 
   /// A draft without queues and faults.

@@ -178,8 +178,8 @@ package struct PlanOptions: Sendable {
     let changes = scenario.requirements + requirementChanges
     resolved.claimLiveness(except: changes)
     if scenario.claimsLiveness { Self.claimQuorumState(in: &resolved, except: changes) }
-    // A user's scenario keeps its length unless it requires `progress`.
-    if load == nil, scenario.isFromLibrary, !scenario.steps.isEmpty {
+    // A user's scenario keeps its length unless it requires `progress` or aims at rules.
+    if load == nil, scenario.isFromLibrary || !scenario.exercises.isEmpty, !scenario.steps.isEmpty {
       resolved.extendLoadForProgress()
     }
     return resolved
@@ -244,6 +244,7 @@ package struct PlanOptions: Sendable {
   private func plan(of scenario: Scenario, name: String, load: Duration?) -> TestPlan {
     let (faults, length) = scenario.resolve(seed: seed, netTick: cluster.netTick)
     var resolved = plan(name: name, faults: faults, load: load ?? length)
+    resolved.exercises = scenario.exercises.filter { kinds.contains($0.queueType) }
     // A length that the user gives is exact.
     if load == nil { resolved.loadExtension = scenario.loadExtension ?? .zero }
     let hasTrigger = faults.steps.contains { if case .on = $0.trigger { true } else { false } }

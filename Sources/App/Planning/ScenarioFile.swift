@@ -22,12 +22,23 @@ package enum ScenarioFile {
     let name = Paths.isFile(written) ? written : written.trimmingSpace
     let isPath =
       name == TextInput.standardInput || hasYAMLExtension(name) || name.contains(byte: "/")
+    guard !isSuite(name) else {
+      throw CommandFailure.usage(
+        "\(name) is a suite for compare, assess and nightly; here, name one of its scenarios: "
+          + ScenarioLibrary.suite.joined(separator: ", "))
+    }
     guard isPath || (ScenarioLibrary.canonicalName(name) == nil && Paths.isFile(name)) else {
       return try known(
-        "scenario", name, among: ScenarioLibrary.names, ScenarioLibrary.named)
+        "scenario", name, among: ScenarioLibrary.names + [ScenarioLibrary.suiteName],
+        ScenarioLibrary.named)
     }
     let text = try Paths.text(of: name, limit: YAMLDocument.byteLimit)
     return try read(text, file: TextInput.name(of: name))
+  }
+
+  /// Whether the name selects the replication suite, and not a file.
+  package static func isSuite(_ name: String) -> Bool {
+    WrittenName.matches(name, ScenarioLibrary.suiteName) && !Paths.isFile(name)
   }
 
   /// The scenario in `text`; an error is bad data.

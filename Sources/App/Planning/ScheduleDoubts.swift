@@ -14,22 +14,33 @@ package struct ScheduleDoubts {
     var step: PlannedStep
     var kind: FaultKind
     var target: FaultTarget?
+
+    /// Whether it may take several steps to undo it.
+    var mayBeSeveral: Bool {
+      if case .sameAs? = target { true } else { target == .minority || target == .half }
+    }
   }
 
   /// Looks through the steps of a plan.
   package init(_ plan: TestPlan) {
     var lasting: [Lasting] = []
+    var partlyEnded: [Lasting] = []
     for planned in plan.schedule.steps {
       let (step, kind) = (PlannedStep(planned), planned.fault.kind)
-      let targets: [FaultTarget?] = planned.fault.target?.members.map { Optional($0) } ?? [nil]
+      let targets = Self.members(of: planned.fault.target, in: plan)
       if case .slowLinks(_, let conditions) = planned.fault, let limit = Self.exceeded(conditions) {
         sentences.append("\(Self.name(step)) will fail on a real cluster: \(limit)")
       }
       if kind.isRestoring {
         let ended = targets.flatMap { Self.ended(by: step, kind, of: $0, among: lasting) }
-        if ended.isEmpty, !planned.isOptional {
+        if ended.isEmpty, !planned.isOptional,
+          !partlyEnded.contains(where: { $0.kind.endedBy == kind })
+        {
           sentences.append(
             "\(Self.name(step)) has nothing to undo: no earlier step injects a matching fault")
+        }
+        if kind != .heal {
+          partlyEnded += ended.filter { !targets.contains($0.target) && $0.mayBeSeveral }
         }
         lasting.removeAll { entry in ended.contains(entry) }
       } else if kind == .upgrade || kind == .restart {
@@ -53,6 +64,11 @@ package struct ScheduleDoubts {
         + "not recover, so no queue is confirmed empty, and the run waits for up to "
         + Readable.setting(waits)
     }
+  }
+
+  private static func members(of target: FaultTarget?, in plan: TestPlan) -> [FaultTarget?] {
+    guard let target else { return [nil] }
+    return target.members.flatMap { $0 == .all ? plan.nodes.map { .node($0) } : [$0] }
   }
 
   /// The steps that one surely or perhaps undoes: whom a drawn target meets is not known yet.

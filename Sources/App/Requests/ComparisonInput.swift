@@ -1,3 +1,4 @@
+import Judging
 package import Execution
 import Planning
 import Program
@@ -21,7 +22,12 @@ package struct ComparisonInput: Sendable {
     seeds: [UInt64], repetitions: Int, on resolved: ResolvedSystem, words: [String],
     notices: Notices
   ) throws -> [RunRequest] {
-    let scenarios = try plan.scenarioNames()
+    let omissions = try SuiteOmission.all(of: plan, on: resolved)
+    let scenarios = try plan.scenarioNames().filter { name in
+      !omissions.contains { $0.scenario == name }
+    }
+    if scenarios.isEmpty, let first = omissions.first { throw first.cause }
+    notices.warn(omissions.map { "leaving out " + $0.setting.value })
     let count = seeds.count * scenarios.count * repetitions
     guard count <= Self.mostRuns else {
       throw CommandFailure.usage("a series has at most \(Self.mostRuns) runs, not \(count)")
@@ -48,6 +54,7 @@ package struct ComparisonInput: Sendable {
       }
       for _ in 0..<repetitions { all += round }
     }
+    for index in all.indices { all[index].settings += omissions.map(\.setting) }
     return all
   }
 

@@ -15,9 +15,9 @@ package struct RunTemplate: Sendable {
   private init(_ input: ComparisonInput, on system: ResolvedSystem, notices: Notices) throws {
     var chosen = try input.plan.options(
       on: system, optIn: system.traits.optInTypes, notices: notices)
-    chosen.claimsLiveness = input.checksLiveness
+    if input.checksLiveness { chosen.claimsLiveness = true }
     options = chosen
-    self.system = system.spec
+    self.system = input.system.trace == nil ? system.spec(tracing: chosen) : system.spec
     withControl = !input.noControl
     expect = input.expect
   }

@@ -1,3 +1,4 @@
+import Checkers
 import CanonicalJSON
 package import Applications
 import Planning
@@ -66,15 +67,20 @@ package struct HistoryCheck {
   /// As `judged()`, with the outcome of each message; nil if Stoat's workload ran.
   package func judgedApplication() throws -> (judged: Judged, losses: ApplicationLosses)? {
     guard var plan, plan.application != nil else { return nil }
-    plan.criteria.rules = rules
+    plan.criteria.rules = Rules(rules)
     let losses = try attributeLosses(under: plan).losses
     return (try judged(by: plan, checkers: CheckerSuite.all, losses: losses), losses)
   }
 
   /// What chosen checkers make of it; where there is no plan one confirmed message is enough.
   package func judged(for choices: [CheckerChoice]) throws -> Judged {
+    // The specification also shows violations of two of the ledger's guarantees.
+    let needsSpecification =
+      reader.imported == nil
+      && choices.flatMap(\.guarantees).contains { $0 == .noResurrection || $0 == .channelOrder }
     let checkers = CheckerSuite.all.filter { checker in
       choices.contains { $0.checkers.contains { $0 == checker } }
+        || needsSpecification && checker == LinearizableQueueChecker.self
     }
     if let plan { return try judged(by: plan, checkers: checkers, measuresLatency: false) }
     var plan = PlanOptions.demands(on: reader.header)
@@ -114,13 +120,9 @@ package struct HistoryCheck {
     losses: ApplicationLosses? = nil
   ) throws -> Judged {
     var plan = plan
-    plan.criteria.rules = rules
+    plan.criteria.rules = Rules(rules)
     if let requeuePolicy { plan.criteria.requeuePolicy = requeuePolicy }
-    var isTraced = self.plan != nil && Paths.isDirectory(directory.traces)
-    if self.plan != nil, let spec = try? RunSpec(in: directory), spec.plan.seed == plan.seed {
-      plan.criteria.enablesKhepri = spec.system.usesKhepri
-      isTraced = spec.system.tracesReplicas
-    }
+    if let spec { plan.criteria.enablesKhepri = spec.system.usesKhepri }
     if isTraced { plan.criteria.traces = try traces(of: plan.nodes) }
     if self.plan != nil, Paths.isFile(directory.storage) {
       plan.criteria.storage = try read(directory.storage, by: ReplicaStorage.fileCodec)

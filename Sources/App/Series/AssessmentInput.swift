@@ -11,5 +11,8 @@ package struct AssessmentInput: Sendable {
   package var management: String?
   package var dryRun = false
 
+  /// Whether the scenarios of the replication suite may turn tracing on.
+  package var mayTrace = true
+
   package init() {}
 }

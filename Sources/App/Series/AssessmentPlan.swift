@@ -1,3 +1,5 @@
+import Program
+package import Requests
 import Capabilities
 import Environment
 package import Configurations
@@ -22,6 +24,7 @@ package struct AssessmentPlan: Sendable {
     var owner = 0
     /// Whether it runs on the version to which the user is moving.
     package var isOnTarget = false
+    var isTraced = false
   }
 
   /// The user's options applied to a scenario, given by name or path.
@@ -43,7 +46,7 @@ package struct AssessmentPlan: Sendable {
   /// `chosen` replaces the standard set. `version` is RabbitMQ's; nil if only a run can tell.
   package init(
     system: ResolvedSystem, version: String?, chosen: [String]?, groups: [ModelledGroup] = [],
-    resolve: Resolver
+    omissions: [SuiteOmission] = [], mayTrace: Bool = true, resolve: Resolver
   ) throws {
     self.system = system.spec
     self.version = version
@@ -69,6 +72,8 @@ package struct AssessmentPlan: Sendable {
       for name in chosen where seen.insert(name).inserted {
         if let place = bugs.firstIndex(where: { $0.scenario == name }) {
           list.append(try entry(for: bugs.remove(at: place)))
+        } else if let omission = omissions.first(where: { $0.scenario == name }) {
+          list.append(Self.excluded(omission))
         } else {
           list.append(try entry(named: name, title: nil, resolve))
         }
@@ -94,10 +99,14 @@ package struct AssessmentPlan: Sendable {
       entries[place].scenario.plan = plan
       entries[place].scenario.testsGroups = entries[place].options?.testsInstallation ?? false
       entries[place].owner = place
+      entries[place].isTraced =
+        mayTrace && entries[place].options.map(system.spec(tracing:))?.tracesReplicas == true
     }
   }
 
   private static func adapt(_ resolved: PlanOptions, to groups: [ModelledGroup]) -> PlanOptions {
+    // Other queues and traffic could miss the situations.
+    guard resolved.scenario.exercises.isEmpty else { return resolved }
     var options = resolved
     if options.scenario.isFromLibrary, StandardFault.withoutBacklog.contains(options.scenario.name)
     {
@@ -171,6 +180,7 @@ package struct AssessmentPlan: Sendable {
     // A known bug has its own requirements.
     options.claimsLiveness = capabilities.supports(.inspection) && entry.scenario.bug == nil
     var spec = RunSpec(options, withControl: false, system: system(of: entry))
+    if entry.isTraced { spec.system.tracesReplicas = true }
     if let policy = entry.lateMirroring { mirrorLate(&spec.plan, with: policy) }
     if !capabilities.supports(.inspection) { Self.targetFirstNode(&spec.plan) }
     return spec
@@ -278,6 +288,13 @@ package struct AssessmentPlan: Sendable {
     return Entry(
       scenario: AssessedScenario(name: bug.scenario, title: bug.title, role: .bug(bug)),
       options: options)
+  }
+
+  private static func excluded(_ omission: SuiteOmission) -> Entry {
+    let title = ScenarioLibrary.named(omission.scenario)?.summary ?? omission.scenario
+    return Entry(
+      scenario: AssessedScenario(
+        name: omission.scenario, title: title, role: .fault, exclusion: omission.cause.message))
   }
 
   private static func excluded(_ bug: KnownBug, because reason: String) -> Entry {

@@ -31,8 +31,15 @@ package struct AssessmentPlanner {
     var today = system
     // With a target version, --khepri is about that one.
     if input.targetVersion != nil { today.usesKhepri = false }
-    target = try await Self.target(of: input, from: system)?.resolved()
-    current = try await today.resolved()
+    func resolve(_ spec: SystemSpec) async throws -> ResolvedSystem {
+      let found = try await spec.resolved()
+      return try input.plan.usesSuite ? await found.surveyed(isDryRun: input.dryRun) : found
+    }
+    target =
+      if let later = try Self.target(of: input, from: system) { try await resolve(later) } else {
+        nil
+      }
+    current = try await resolve(today)
     if !input.dryRun, let missing = current.missingBroker ?? target?.missingBroker { throw missing }
   }
 
@@ -60,7 +67,8 @@ package struct AssessmentPlanner {
   }
 
   package func name(of system: SystemSpec) -> String {
-    (system == target?.spec ? target : current)?.namedVersion ?? system.broker.rawValue
+    (system.version == target?.spec.version ? target ?? current : current).namedVersion
+      ?? system.broker.rawValue
   }
 
   package func plan() async throws -> AssessmentPlan {
@@ -180,7 +188,8 @@ package struct AssessmentPlanner {
       var arguments = arguments
       arguments.kinds = kinds.map(\.displayName).joined(separator: ",")
       return try AssessmentPlan(
-        system: side, version: side.namedVersion, chosen: chosen, groups: groups
+        system: side, version: side.namedVersion, chosen: chosen, groups: groups,
+        omissions: SuiteOmission.all(of: arguments, on: side), mayTrace: input.mayTrace
       ) { scenario in
         arguments.schedule = scenario
         return try arguments.options(on: side, notices: notices)

@@ -96,6 +96,7 @@ struct Assess: AsyncParsableCommand {
 
   var input: AssessmentInput {
     var input = AssessmentInput()
+    input.mayTrace = system.input.trace == nil
     input.plan = plan.input
     input.expect = output.expect
     input.targetVersion = targetVersion

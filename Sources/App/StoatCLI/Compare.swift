@@ -81,7 +81,8 @@ struct Compare: AsyncParsableCommand {
   func run() async throws {
     plan.applications.consent(isDryRun: dryRun)
     let notices = Terminal.notices
-    let resolved = try await system.input.resolved(isDryRun: dryRun, notices: notices)
+    var resolved = try await system.input.resolved(isDryRun: dryRun, notices: notices)
+    if try plan.input.usesSuite { resolved = await resolved.surveyed(isDryRun: dryRun) }
     try checkOptions(on: resolved.spec)
     let requests = try input.requests(
       seeds: chosenSeeds(), repetitions: repetitions, on: resolved,

@@ -1,3 +1,4 @@
+import Planning
 import ArgumentParser
 import Evidence
 import Program
@@ -25,7 +26,8 @@ struct Export: ParsableCommand {
     commandName: "export",
     abstract: "Convert a history to JSONL or Jepsen EDN.",
     discussion: """
-      JSONL has one event per line and is lossless. Jepsen EDN has one operation per line and \
+      JSONL has one event per line and keeps every event, but not the traces of \
+      replicas. Jepsen EDN has one operation per line and \
       covers one queue: unless --queue selects one, each queue is written to its own file, with \
       the queue's name added to the file name. stoat check reads both formats. The EDN of a \
       dead-letter queue has dequeues without enqueues, which Jepsen's total-queue checker reports \
@@ -102,16 +104,50 @@ struct Export: ParsableCommand {
       }
     }
     let plan = try TestPlan(of: reader, at: file)
+    let check = HistoryCheck(path: file, reader: reader, plan: plan)
+    let needsTraces =
+      check.isTraced && reader.header.queues.contains { $0.kind == .quorum }
+      || plan?.queues.contains { $0.required.contains(.stateMachineSafety) } == true
+    if needsTraces {
+      Terminal.complain(
+        "warning: the export omits the traces that state-machine-safety needs, so its quorum "
+          + "queues will not check as valid; stoat bundle keeps the whole run")
+    }
+    let results = chosen == .edn && reader.imported == nil ? try? check.judged().run.queues : nil
     for (output, queue) in targets {
       if let queue {
         let mayDrop = plan?.mayDrop(from: queue.id) ?? false
-        _ = try HistoryFile.export(reader, of: queue.id, toJepsen: output, mayDrop: mayDrop)
+        // Of all violations, only a message that was never delivered is sure to show in EDN.
+        let result = results?.first { $0.description.id == queue.id }
+        let hidesViolation = result?.verdict == .invalid && result?.count(.lost) ?? 0 == 0
+        if hidesViolation {
+          Terminal.complain("warning: the EDN of \(queue.name) may not show why it is invalid")
+        }
+        _ = try HistoryFile.export(
+          reader, of: queue.id, toJepsen: output, mayDrop: mayDrop,
+          lacksEvidence: hidesViolation || needsTraces && queue.kind == .quorum)
         // On standard output the name would become the last line of the history.
         if !Self.standardOutputs.contains(output) { Terminal.say(output) }
       } else {
-        _ = try HistoryFile.export(reader, toLines: output, plan: embedding(plan, in: reader))
+        let embedded =
+          needsTraces ? try requiringTraces(plan, in: reader) : embedding(plan, in: reader)
+        _ = try HistoryFile.export(reader, toLines: output, plan: embedded)
       }
     }
+  }
+
+  /// A plan under which the export is unknown without the traces.
+  private func requiringTraces(_ plan: TestPlan?, in reader: HistoryReader) throws -> JSONValue {
+    var plan =
+      plan.flatMap { $0.application == nil ? $0 : nil } ?? PlanOptions.demands(on: reader.header)
+    plan.queues.apply(
+      RequirementChange(kind: .quorum, guarantee: .stateMachineSafety, isRequired: true))
+    let line = HistoryLines.line(of: reader.header, promisesEnd: true, plan: plan.json)
+    guard line.count <= HistoryLines.maximumLineBytes else {
+      throw CommandFailure.usage(
+        "the plan is too large for the header of an export; use stoat bundle")
+    }
+    return plan.json
   }
 
   /// The plan for the header of a JSONL export; nil if a check does not need it or cannot use it.

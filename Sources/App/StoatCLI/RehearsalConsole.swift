@@ -64,6 +64,7 @@ struct RehearsalConsole: Sendable {
   /// What `stoat check` says about a directory; nil if it is not that of a rehearsal.
   static func check(_ directory: String, asJSON: Bool) throws -> (text: String, verdict: Verdict)? {
     guard let result = try RehearsalFiles(at: directory)?.read() else { return nil }
+    if asJSON, let warning = result.releaseWarning { Terminal.complain("warning: " + warning) }
     return (asJSON ? result.json.text() : result.summary(), result.verdict)
   }
 }
@@ -74,7 +75,10 @@ extension RehearsalResult {
       Block.section("Run with \($0.title)", $0.findings)
     }
     let blocks: [Block] =
-      [.text(headline), .text(pauses), .table(overview), .text(overloadWarning)] + details + ending
+      [
+        .text(releaseWarning), .text(headline), .text(pauses), .table(overview),
+        .text(overloadWarning),
+      ] + details + ending
     return Document("Rehearsal: " + subject, opening: blocks).text(Terminal.style)
   }
 }

@@ -51,6 +51,9 @@ struct ScenarioListing: ParsableCommand {
       for scenario in ScenarioLibrary.all {
         Terminal.say(names ? scenario.name : Self.entry(scenario))
       }
+      if names { return }
+      let suite = ScenarioLibrary.suite.joined(separator: ", ")
+      Terminal.say("\nThe name \(ScenarioLibrary.suiteName) selects \(suite).")
     }
   }
 

@@ -62,7 +62,10 @@ struct Verify: AsyncParsableCommand {
       }
       if paths.count > 1 { Terminal.say("== \(Readable.printable(path))") }
       let points = try await verify(path: path, signers: signers)
-      let changes = points.flatMap(RunVerification.verdictChanges)
+      let isOutdated = points?.contains(where: \.isWarning) == true
+      let changes =
+        points.flatMap(RunVerification.verdictChanges)
+        ?? (isOutdated ? "a pass of that release may be wrong; see above" : nil)
       let isGood: Bool? = if let points { RunVerification.isGood(points) } else { false }
       switch isGood {
       case .some(true): Terminal.say("verified" + (changes.map { ", but " + $0 } ?? ""))

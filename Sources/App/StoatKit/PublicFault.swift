@@ -159,17 +159,18 @@ public enum Fault: Hashable, Sendable {
     case .program: self = .resetClients(.all)
     case .crash(.channel, let target): self = .resetClients(target.released)
     case .crash(_, let target), .atCall(.crash, let target, _, _): self = .restart(target.released)
-    case .atCall(.hold, let target, _, _): self = .slowLinks(target.released, LinkConditions())
+    case .atCall(.hold, let target, _, _), .checkpoint(let target):
+      self = .slowLinks(target.released, LinkConditions())
     case .atCall(.kill, let target, _, _): self = .kill(target.released)
     }
   }
 }
 
 extension FaultStep {
-  /// What it does. `corrupt-file` appears as `wipe`, a clock fault and `hold-at-call` as
-  /// `slowLinks` without conditions, a program's fault and `crash-channel` as `resetClients`, the
-  /// other crashes inside a node as `restart`, and `kill-at-call` as `kill`; `faultName` tells them
-  /// apart.
+  /// What it does. `corrupt-file` appears as `wipe`, a clock fault, `checkpoint` and
+  /// `hold-at-call` as `slowLinks` without conditions, a program's fault and `crash-channel` as
+  /// `resetClients`, the other crashes inside a node as `restart`, and `kill-at-call` as `kill`;
+  /// `faultName` tells them apart.
   public var fault: Fault {
     get { Fault(plannedFault) }
     set { plannedFault = newValue.planned }

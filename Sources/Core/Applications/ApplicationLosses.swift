@@ -45,7 +45,7 @@ package struct ApplicationLosses: Sendable {
     missing = judge.missing
     folding = judge.folding
     programs = history.record.programs
-    if plan.criteria.rules >= .account {
+    if plan.criteria.rules.keepsAccount {
       let audit = BacklogAudit(history, walk: judge.walk, plan: plan)
       // Stoat's generated consumers keep a backlog on purpose.
       if history.record.migration?.hasOwnClients != true { audit.judge(adding: &findings) }

@@ -44,7 +44,7 @@ struct LossJudge {
     exposures = history.exposures
     repeatedWork = RepeatedWork(history)
     resends = ResendIndex(history, rules: plan.criteria.rules)
-    if plan.criteria.rules >= .effects { copies = RetryCopies(history) }
+    if plan.criteria.rules.followsRetries { copies = RetryCopies(history) }
     walk = DeadLetterWalk(history, plan: plan)
     progressDeadline = LivenessPlan(plan).progressDeadline
     detection = plan.cluster.netTick * 2
@@ -83,7 +83,7 @@ struct LossJudge {
   private func endWithoutRoutes(of trail: MessageTrail) -> DeadLetterWalk.End {
     if trail.first.isAcked { return .consumed }
     guard trail.wasDiscarded else { return .missing(DeadLetterWalk.firstStay(of: trail)) }
-    if trail.isDeadLettered || plan.criteria.rules < .account { return .consumed }
+    if trail.isDeadLettered || !plan.criteria.rules.keepsAccount { return .consumed }
     return .unknown("was rejected, and the release that made this run did not follow dead letters")
   }
 
@@ -146,8 +146,7 @@ struct LossJudge {
   ) {
     let (queue, visit) = (stay.queue, trail[stay.queue])
     let isUnacked = visit.state == .held && visit.deliveredAt >= stay.since
-    // Before rules 4, a program was assumed to have processed what it received and did not requeue.
-    let isMissing = !isUnacked || plan.criteria.rules >= .effects
+    let isMissing = !isUnacked || plan.criteria.rules.needsAcks
     guard trail.isConfirmed || isMissing else { return }
     guard let facts = trail.facts else {
       return add(.unknownOutcome, trail, "is missing from \(PublishFacts.path)")
@@ -158,7 +157,7 @@ struct LossJudge {
     if history.purgedAt[queue] ?? .zero > trail.publishedAt {
       return doubt(
         trail, in: stay,
-        plan.criteria.rules >= .effects
+        plan.criteria.rules.needsAcks
           ? "is gone, but a purge, unbind, delete or stray ack may have removed it"
           : "is gone, but the queue was purged, unbound or deleted")
     }
@@ -227,11 +226,11 @@ struct LossJudge {
     let isOfWorker = !trail.wasSeen && resends.isPartOfHandling(trail)
     if wasOpen, isExcused {
       add(.notFollowed, trail, "was in flight when Stoat stopped the program")
-    } else if plan.criteria.rules >= .effects, resend == .notResent, facts.awaitsConfirm,
+    } else if plan.criteria.rules.followsRetries, resend == .notResent, facts.awaitsConfirm,
       resendsElsewhere.contains(resendOf: trail)
     {
       return
-    } else if plan.criteria.rules >= .effects, isOfWorker, facts.awaitsConfirm,
+    } else if plan.criteria.rules.followsRetries, isOfWorker, facts.awaitsConfirm,
       repeatedWork.mayHaveSkipped(causing: trail)
     {
       add(.unknownOutcome, trail, failure + ", and a redelivery was acked without a new publish")

@@ -100,7 +100,7 @@ package struct MessageTrails: Sendable {
 
   /// What the faults did; nil before rules 4, which use `nodeFailures` and `processKills`.
   func faults(under plan: TestPlan) -> FaultEffectTracker? {
-    guard plan.criteria.rules >= .effects else { return nil }
+    guard plan.criteria.rules.recordsEffects else { return nil }
     var tracker = FaultEffectTracker(header: header, plan: LivenessPlan(plan))
     for event in clusterEvents { tracker.observe(event) }
     return tracker

@@ -59,19 +59,19 @@ struct ResendIndex {
   }
 
   private let history: MessageTrails
-  private let rules: RulesVersion
+  private let rules: Rules
   private var latest: [UInt64: Int32] = [:]
   private var repeated: Set<UInt64> = []
   private var tallies: [UInt64: Tally] = [:]
 
-  init(_ history: MessageTrails, rules: RulesVersion) {
+  init(_ history: MessageTrails, rules: Rules) {
     self.history = history
     self.rules = rules
     // Only a flow with a failure can have a resend.
     for trail in history.trails where trail.wasSent && !trail.isConfirmed {
       tallies[flow(of: trail)] = Tally()
     }
-    var redeliveries = Redeliveries(rules >= .effects ? history.redeliveries : [])
+    var redeliveries = Redeliveries(rules.followsRetries ? history.redeliveries : [])
     for (index, trail) in history.trails.enumerated() where trail.wasSent {
       guard var tally = tallies.removeValue(forKey: flow(of: trail)) else { continue }
       tally.publishes += 1
@@ -84,7 +84,7 @@ struct ResendIndex {
           let earlier = latest.updateValue(Int32(index), forKey: key)
         else { continue }
         guard earlier > tally.lastFailure else {
-          if rules >= .effects, property.isIdentifier,
+          if rules.followsRetries, property.isIdentifier,
             Self.isAnotherMessage(trail, than: history.trails[Int(earlier)], after: tally.failures)
           {
             tally.reused.insert(property)
@@ -95,7 +95,7 @@ struct ResendIndex {
         tally.repeats[property.rawValue] += 1
         // The same ID and body are the same message, as in a request that has timed out.
         let isRetry =
-          rules >= .effects && property.isIdentifier
+          rules.followsRetries && property.isIdentifier
           && history.trails[Int(earlier)].facts?.bodyDigest == trail.facts?.bodyDigest
         if !isRetry { repeated.insert(key) }
       }
@@ -108,7 +108,7 @@ struct ResendIndex {
       // A worker may publish its own first tasks.
       if trail.wasPublishedWhileHolding {
         tally.hasHeld = true
-      } else if tally.hasHeld || rules < .effects {
+      } else if tally.hasHeld || !rules.followsRetries {
         tally.isAlwaysHolding = false
       }
       tallies[flow(of: trail)] = tally
@@ -177,7 +177,7 @@ struct ResendIndex {
 
   /// Whether a later message with its `correlation_id` has another `message_id` and another body.
   private func mayBeFollowUp(at index: Int) -> Bool {
-    rules >= .effects
+    rules.followsRetries
       && [Property.messageID, .body].allSatisfy { property in
         key(property, of: history.trails[index]).flatMap { latest[$0] } == Int32(index)
       }

@@ -36,6 +36,10 @@ package enum RabbitMQFeature: Hashable, Sendable, CaseIterable {
   case shrinkBeforeForgetting
   /// stoat_trace.erl knows the records of its state machine.
   case traceableReplicas
+  /// Earlier releases lack `ra:member_overview`, from which Stoat measures a replica's files.
+  case replicaOverviews
+  /// A replica of a quorum queue writes a checkpoint on request.
+  case forcedCheckpoints
   /// A former leader's replica can stall for good after a partition (rabbitmq/ra#508).
   case stallingReplicas
   /// A quorum queue from 3.13 can stop taking snapshots after a restart (rabbitmq-server#16974).
@@ -91,6 +95,8 @@ package enum RabbitMQFeature: Hashable, Sendable, CaseIterable {
     case .relaxedRedeclaration: .from([3, 11, 16])
     case .shrinkBeforeForgetting: .from([4, 2, 6])
     case .traceableReplicas: .from([3, 13])
+    case .forcedCheckpoints: .from([4, 0])
+    case .replicaOverviews: .from([3, 11])
     case .stallingReplicas: .before([4, 0, 7])
     case .stalledSnapshotsAfterUpgrade: .from([4, 3], before: [4, 3, 4])
     case .policyKeyBlocklists: .from([3, 9])

@@ -16,13 +16,30 @@ struct PlannedLoad {
 
   /// Waits for the planned load, or for the tail after the last step if that ends sooner.
   func awaitLoad() async throws {
-    guard let tail = plan.tail else { return try await runLoad(for: plan.load) }
-    let end = Deadline(after: plan.load, from: clock.now())
-    while !traffic.isScheduleDone, !end.hasPassed(at: clock.now()), !shouldEndEarly {
+    let start = clock.now()
+    var end: Deadline { Deadline(after: plan.load + faults.current.lateness, from: start) }
+    guard let tail = plan.tail else {
+      try await runLoad(for: plan.load)
+      while hasOverdueStep || end.remaining(at: clock.now()) > .zero, !shouldEndEarly {
+        try await clock.sleep(for: .milliseconds(100))
+      }
+      return
+    }
+    while !traffic.isScheduleDone, hasOverdueStep || !end.hasPassed(at: clock.now()),
+      !shouldEndEarly
+    {
       try await clock.sleep(for: .milliseconds(100))
     }
     try await runLoad(for: min(tail, end.remaining(at: clock.now())))
     if !shouldEndEarly { try await awaitConfirms(until: end) }
+  }
+
+  /// Whether a step that was planned during the load has not happened yet.
+  private var hasOverdueStep: Bool {
+    let state = faults.current
+    return plan.schedule.steps.contains {
+      $0.trigger.latest < plan.load && state[$0.id]?.lateness == nil
+    }
   }
 
   private func runLoad(for time: Duration) async throws {

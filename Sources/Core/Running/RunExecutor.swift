@@ -72,6 +72,7 @@ package struct RunExecutor: Sendable {
     clients: [ClientPlan], recorder: RunRecorder
   ) async throws -> RunOutcome {
     let (watch, changes) = (watch, changes)
+    let isSimulated = await system.describe().name == "simulated"
     let triggers = Triggers(plan.schedule, queues: plan.queueDescriptions)
     let traffic = TrafficWatch(plan, clients: clients)
     let recovery = RecoveryWatch(plan)
@@ -100,9 +101,14 @@ package struct RunExecutor: Sendable {
     let effective = plan.application == nil ? try await declare(through: pool) : []
     try await pool.enter(.setup)
     try await pool.start()
+    let faults = FaultState(plan.schedule)
+    if isSimulated {
+      // No machine is slow in the simulator, and its stored seeds depend on the planned times.
+      for step in plan.schedule.steps { faults.update { $0[step.id]?.note(lateness: .zero) } }
+    }
     let phases = RunPhases(
       executor: self, pool: pool, clients: clients.map(\.description), triggers: triggers,
-      faults: FaultState(plan.schedule),
+      faults: faults,
       traffic: traffic, recovery: recovery, stuck: stuck)
     let warnings: [String]
     do {

@@ -28,7 +28,7 @@ package struct DrawnTime: Hashable, Sendable {
   }
 
   /// The latest time that it can be.
-  var latest: Duration { .milliseconds(earliest + choices - 1) }
+  package var latest: Duration { .milliseconds(earliest + choices - 1) }
 
   /// The time for the next of `draws`; a fixed time takes none.
   func resolve(_ draws: inout SeededGenerator) -> Duration {

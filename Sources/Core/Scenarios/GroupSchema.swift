@@ -13,9 +13,15 @@ enum GroupSchema {
     let notRequire = ScenarioSchema.guarantees("Guarantees to exclude from the verdict")
     let claim = ScenarioSchema.flag(
       "Count violations of cluster-recovers, progress and single-active.")
+    let exercises: JSONValue = [
+      "description": "The replication rules whose situations the steps aim to reach.",
+      "type": ["string", "array"],
+      "items": ["enum": .texts(ReplicationRule.allCases.map(\.rawValue))],
+    ]
     return [
       JSONMember("groups", groups), JSONMember("deadlines", deadlines),
       JSONMember("not-require", notRequire), JSONMember("claim-liveness", claim),
+      JSONMember("exercises", exercises),
     ]
   }
 

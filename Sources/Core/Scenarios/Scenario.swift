@@ -60,6 +60,8 @@ package struct Scenario: Hashable, Sendable {
   package var requirements: [RequirementChange] = []
   /// Whether violations of the liveness guarantees count although they are not required.
   package var claimsLiveness = false
+  /// The rules whose situations its steps aim to reach.
+  package var exercises: [ReplicationRule] = []
   /// Differently configured queues, in place of `queues`, `workload` and `traffic`.
   package var groups: [ScenarioGroup] = []
   /// The deadlines of the run.

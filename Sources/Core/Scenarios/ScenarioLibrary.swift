@@ -12,8 +12,16 @@ package enum ScenarioLibrary {
   package static let general = generalTexts.map(read)
 
   /// The names of `all`, from the first line of each text.
-  package static let names = texts.map {
-    String(decoding: $0.utf8.dropFirst("name: ".utf8.count).prefix { $0 != 10 }, as: UTF8.self)
+  package static let names = texts.map(name)
+
+  /// The name that selects all of `suite`.
+  package static let suiteName = "replication"
+
+  /// The names of the scenarios that aim at the rules of replication.
+  package static let suite = replicationSuite.map(name)
+
+  private static func name(in yaml: String) -> String {
+    String(decoding: yaml.utf8.dropFirst("name: ".utf8.count).prefix { $0 != 10 }, as: UTF8.self)
   }
 
   private static let generalTexts = Array(
@@ -21,7 +29,8 @@ package enum ScenarioLibrary {
       noFault, losingFaults, processFaults, networkFaults, fiveNodes, clientFaults, replicaFaults,
       topologyFaults, sustainedFaults, diskFaults, operatorFaults,
     ].joined())
-  private static let otherTexts = machineFaults + streamAndRoutingBugs + [application]
+  private static let otherTexts =
+    replicationSuite + machineFaults + [lostDeliveries] + streamAndRoutingBugs + [application]
   private static let texts = generalTexts + bugReproductions + otherTexts
 
   /// The scenario with this name, in any letter case. It parses only that one, because most

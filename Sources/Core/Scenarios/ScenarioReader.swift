@@ -54,6 +54,7 @@ struct ScenarioReader {
       "queues", "workload", "tail", "load", "extend-load", "steps", "expect", "traffic",
       "include-mirrored", "require", "not-require", "claim-liveness", "groups", "deadlines",
       "simulator", "app", "setup", "helper", "generator", "check", "start-in-order", "accept",
+      "exercises",
     ] + ConfigurationReader.members
   /// How names are written.
   static let namePattern = "[a-z][a-z0-9]*(-[a-z0-9]+)*"
@@ -93,6 +94,10 @@ struct ScenarioReader {
     }
     for entry in try root.optional("not-require")?.array() ?? [] {
       scenario.requirements.append(try Self.requirement(entry, isRequired: false))
+    }
+    for entry in try root.optional("exercises")?.oneOrMany ?? [] {
+      let rule: ReplicationRule = try entry.writtenChoice()
+      if !scenario.exercises.contains(rule) { scenario.exercises.append(rule) }
     }
     scenario.applications = try commands("app")
     scenario.applicationOptions = try applicationOptions()

@@ -14,12 +14,13 @@ import Testing
 
   /// A history of a queue in which `count` messages are confirmed, and all but `lost` delivered.
   private func history(
-    count: UInt32 = 3, lost: UInt32 = 0, faults: [FaultEvent] = [], isWhole: Bool = true
+    count: UInt32 = 3, lost: UInt32 = 0, faults: [FaultEvent] = [], isWhole: Bool = true,
+    kind: QueueKind = .quorum
   ) -> History {
     let header = HistoryHeader(
       name: "memory", seed: 5, system: "simulated 1", originUnixNanoseconds: 7,
       nodes: [NodeID(1)],
-      queues: [QueueDescription(id: Self.queue, name: "q", kind: .quorum)],
+      queues: [QueueDescription(id: Self.queue, name: "q", kind: kind)],
       clients: [
         ClientDescription(id: ClientID(0), role: .publisher, node: NodeID(1), queue: Self.queue)
       ])
@@ -101,6 +102,26 @@ import Testing
 
   private func choice(_ name: String) throws -> CheckerChoice {
     try #require(try CheckerSuite.choices(named: [name]).first)
+  }
+
+  @Test(
+    arguments: [
+      ("{badmatch,-1}", [.mirrorSync], true), ("{badmatch,-1}", [], false),
+      ("noproc", [.mirrorSync], false),
+    ] as [(String, [ReplicationRule], Bool)])
+  func theSuiteFailsOnAMirrorsAssertion(reason: String, aims: [ReplicationRule], fails: Bool) throws
+  {
+    var history = history(kind: .mirrored)
+    let report =
+      "crasher: initial call: rabbit_prequeue:init/1 exception exit: {\(reason), "
+      + "[{rabbit_mirror_queue_slave,update_delta,2,[]}]}"
+    let line = LogLine(pattern: "crash-report", line: report)
+    let crash = BrokerEvent(kind: .logged, node: NodeID(1), evidence: .log(.matched(line)))
+    let end = try #require(history.events.last)
+    history.events.insert(TimedEvent(at: end.at, .broker(crash)), at: history.events.count - 1)
+    var plan = plan(history)
+    plan.exercises = aims
+    #expect(try HistoryJudge.judge(history, plan: plan).run.queues[0].decides(.cleanLogs) == fails)
   }
 
   /// Of what is not required a choice depends on what was exercised, if anything was.

@@ -31,6 +31,8 @@ import Testing
       ExemptionCount(.messageTTL, count: 2, hasEvidence: true)
     ]
     result.run.queues[0].findings[2].witnesses[0].symptom = .noConfirms
+    result.run.queues[0].findings[2].witnesses[0].raftFailure = .crashedReplica
+    result.run.timeline.exercises = [RuleExercise(.oneVote, queues: 1, detail: "n2 voted")]
     let violation = SimulatorViolation(name: SimulatorViolation.blockedPublisher, detail: "on n1")
     result.run.timeline.brokerEvents.append(BrokerRecord(at: .zero, violation.event))
     result.run.timeline.brokerCloses = [BrokerClose(code: 530, count: 14, text: "530 NOT_ALLOWED")]

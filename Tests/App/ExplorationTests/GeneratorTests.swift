@@ -112,7 +112,7 @@ import Workloads
     let arguments = groups.flatMap(\.arguments.entries).map(\.key)
     #expect(Set(arguments) == Set(target.queueArguments.map { "x-" + $0 }))
     #expect(Set(all.compactMap(\.partitionHandling)) == Set(target.partitionModes))
-    let sizes: Set<Int> = profile == .real ? [3, 5] : [1, 2, 3, 4, 5]
+    let sizes: Set<Int> = profile == .real ? [3, 4, 5] : [1, 2, 3, 4, 5]
     #expect(Set(all.map(\.nodes)) == sizes)
     let features: [(name: String, appears: Bool)] = [
       ("trigger target", steps.contains { $0.fault.target == .trigger }),
@@ -166,6 +166,14 @@ import Workloads
       for guarantee in [Guarantee.replicasAgree, .noOrphans] where queue.kind == .quorum {
         #expect(queue.requirements.concern(guarantee))
       }
+    }
+  }
+
+  @Test func itDrawsEveryScenarioOfTheSuite() {
+    for scenario in ScenarioLibrary.suite.compactMap(ScenarioLibrary.named) {
+      let faults = scenario.steps.map(\.fault).filter { $0.kind != .heal }
+      let isDrawn = Self.real.contains { faults.allSatisfy($0.steps.map(\.fault).contains) }
+      #expect(isDrawn, "\(scenario.name)")
     }
   }
 

@@ -24,6 +24,30 @@ import Testing
     #expect(StateEvidence(files: files).allows(.streamElection, in: QueueID(1)) == isAllowed)
   }
 
+  @Test(
+    arguments: [
+      ([.outdatedAck], false, true), ([.outdatedAck], true, false),
+      ([.outdatedAck, nil], false, false),
+      ([.lostCommit, .outdatedAck, nil], true, true),
+      ([.minorityCommit, .outdatedAck], false, false),
+    ] as [([RaftFailure?], Bool, Bool)])
+  func anOutdatedAckExplainsOnlyItsConsequences(found: [RaftFailure?], loses: Bool, isKnown: Bool) {
+    let id = QueueID(0)
+    var safety = Finding(guarantee: .stateMachineSafety, queue: id, judgement: .violated)
+    safety.witnesses = found.map { failure in
+      var witness = Witness(from: .zero, to: .zero, text: "broken")
+      witness.raftFailure = failure
+      return witness
+    }
+    let queue = QueueResult(
+      description: QueueDescription(id: id, name: "q", kind: .quorum),
+      required: [.atLeastOnce, .stateMachineSafety],
+      findings: [
+        safety, Finding(guarantee: .atLeastOnce, queue: id, judgement: loses ? .violated : .held),
+      ], measures: [])
+    #expect(queue.failedByOutdatedAck == isKnown)
+  }
+
   @Test func aStreamLossNeedsAnElectionAndLateConfirms() {
     let loss = TrialFinding(
       FindingSignature(queueType: .stream, guarantee: "at-least-once", crashSite: nil), detail: "")

@@ -170,6 +170,9 @@ struct EarlierResultsTests {
     try SmallFile.replace(directory.plan, with: Array(plan.canonicalText.utf8))
     var result = try CheckedHistory(ofDirectory: directory.path, requeuePolicy: policy).result
     result.rules = .possibility
+    var check = try HistoryCheck(ofDirectory: directory.path)
+    (check.rules, check.requeuePolicy) = (.causes, policy)
+    result.run.queues = try check.judged().run.queues
     result.run.judgement.timeline.effects = nil
     result.run.judgement.timeline.mirrorFailures = nil
     for index in result.run.queues[0].findings.indices {

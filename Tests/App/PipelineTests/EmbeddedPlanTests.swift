@@ -22,6 +22,7 @@ import Testing
     }
     let expected = [
       "split-brain", "late-mirror", "transfer-leader", "mirrors-under-load", "named-mirrors",
+      "failovers",
     ]
     #expect(mirrored == expected)
   }

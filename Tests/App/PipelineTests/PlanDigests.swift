@@ -337,5 +337,13 @@ struct PlanDigests {
     "exclusive-partition": 0x7660829b8ed8fc04,
     "stream-leader-removed": 0xd7437151344497e8,
     "application": 0x8a0ccd5cdf5926cf,
+    "deposed-leader": 0x6e6d9e8c573030fe,
+    "split-vote": 0x75d28e624b6931e8,
+    "unsynced-majority": 0x6eba20b59a3a5763,
+    "snapshot-unacked": 0xaa57040ecebb0fba,
+    "changed-members": 0x0abbf876e8bbba80,
+    "no-local-replica": 0x94c348b4d23b1b36,
+    "failovers": 0x08a096448f74ff10,
+    "lost-deliveries": 0x4a1d55d47c8d6b09,
   ]
 }

@@ -52,6 +52,17 @@ struct ScheduleDoubtsTests {
     #expect(try doubts(steps + "  - {at: 12s, fault: start, target: step 0}") == [])
   }
 
+  @Test(arguments: ["all", "[n1, n2, n3]", "half"])
+  func nodesMayStartOneAfterAnother(target: String) throws {
+    let steps = """
+        - {at: 5s, fault: kill, target: \(target)}
+        - {at: 7s, fault: start, target: [n2, n3]}
+
+      """
+    #expect(try doubts(steps + "  - {at: 9s, fault: start, target: n1}") == [])
+    #expect(try doubts(steps).count == (target == "half" ? 0 : 1))
+  }
+
   @Test func aStartWithoutAKill() throws {
     #expect(
       try doubts("  - {at: 5s, fault: start, target: n1}") == [

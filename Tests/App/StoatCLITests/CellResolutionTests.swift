@@ -155,9 +155,7 @@ import Testing
   }
 
   @Test func theTemplateIsValid() async throws {
-    let found = try await cells(NightlyFile.template)
-    #expect(try await cells(NightlyFile.template(forRabbitMQ: nil)).count == found.count)
-    #expect(try await cells(NightlyFile.template(forRabbitMQ: "4.0.5")).count == found.count)
-    #expect(found.count == 2)
+    let templates = [NightlyFile.template] + [nil, "4.0.5"].map(NightlyFile.template(forRabbitMQ:))
+    for template in templates { #expect(try await cells(template).count >= 6) }
   }
 }

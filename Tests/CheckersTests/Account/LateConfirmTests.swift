@@ -37,7 +37,7 @@ import Testing
       }
     }
     var criteria = Story.criteria
-    criteria.rules = rules
+    criteria.rules = Rules(rules)
     return CheckerSuite.check(story.history, criteria: criteria, checkers: [Ledger.self])
   }
 

@@ -180,8 +180,9 @@ extension Story {
     let report = story.check(allowing: ttl)
     for guarantee in [Guarantee.linearizableFIFO, .exactlyOnceEffect] {
       #expect((report.judgement(guarantee) == .violated) == isViolated)
-      #expect(report.judgement(guarantee) != .held)
     }
+    #expect(report.judgement(.exactlyOnceEffect) != .held)
+    #expect(report.measure(.unorderedDrops, of: QueueID(0)) == (isViolated ? nil : .count(1)))
   }
 
   @Test func aDropDoesNotExplainARepeatedDequeue() {

@@ -114,7 +114,9 @@ import Testing
     for message in minimal.messages {
       let rest = Set(minimal.messages).subtracting([message])
       var selector = ExcerptSelector(
-        header: minimal.history.header, guarantee: finding.guarantee, queue: finding.queue,
+        header: minimal.history.header,
+        guarantee: finding.witnesses[0].restates.isEmpty ? finding.guarantee : .linearizableFIFO,
+        queue: finding.queue,
         witness: Witness(from: Instant(nanoseconds: -1), to: Instant(nanoseconds: -1), text: ""),
         messages: rest)
       for event in minimal.history.events { selector.observe(event) }
@@ -136,7 +138,9 @@ import Testing
   }
 
   static func isViolated(_ history: History, _ finding: Finding) -> Bool {
-    let checkers = CheckerSuite.all.filter { $0.guarantees.contains(finding.guarantee) }
+    let needed =
+      [finding.guarantee] + (finding.witnesses[0].restates.isEmpty ? [] : [.linearizableFIFO])
+    let checkers = CheckerSuite.all.filter { $0.guarantees.contains(where: needed.contains) }
     let report = CheckerSuite.check(history, criteria: Story.criteria, checkers: checkers)
     return report.finding(finding.guarantee, of: finding.queue)?.judgement == .violated
   }

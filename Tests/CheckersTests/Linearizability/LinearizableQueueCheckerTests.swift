@@ -11,9 +11,10 @@ import Testing
 
 /// What of a history is a queue's, and what is said about it.
 @Suite struct LinearizableQueueCheckerTests {
-  private func check(_ history: History) -> SuiteReport {
-    CheckerSuite.check(
-      history, criteria: Story.criteria, checkers: [LinearizableQueueChecker.self])
+  private func check(
+    _ history: History, by checker: any Checker.Type = LinearizableQueueChecker.self
+  ) -> SuiteReport {
+    CheckerSuite.check(history, criteria: Story.criteria, checkers: [checker])
   }
 
   private func judgements(_ story: Story) -> [Judgement?] {
@@ -40,11 +41,11 @@ import Testing
     #expect(witness.message == first)
     #expect(witness.operations == [0, 3, 1, 2].map { OperationID($0) })
     #expect(witness.from == Instant(nanoseconds: 7_000_000))
-    #expect(witness.to == Instant(nanoseconds: 15_000_000))
+    #expect(witness.to == Instant(nanoseconds: 18_000_000))
     #expect(
       witness.text
         == "ORDER: message 0.0 was confirmed at 0.009000 s, before message 1.0 was published, but "
-        + "message 1.0 was dequeued by 0.015000 s, before any dequeue of message 0.0 began")
+        + "that was delivered first, at 0.015000 s to session 2 (client 2 on n1)")
   }
 
   @Test func aQueueThatIsSaidToBeEmptyAndIsNot() {
@@ -56,33 +57,16 @@ import Testing
     #expect(judgements(story) == [.violated, .violated])
   }
 
-  /// The witness tells which of the three it was.
-  @Test func freshMessagesWereNeverPublishedOrFailedOrCameTooEarly() throws {
-    func text(_ story: Story) throws -> String {
-      try #require(check(story.history).witnesses(.linearizableFIFO).first).text
-    }
-    var failed = Story()
+  @Test func freshMessagesWereNeverPublishedOrFailedOrCameTooEarly() {
+    var (failed, unpublished, early, foreign) = (Story(), Story(), Story(), Story())
     failed.get(failed.publish(0, .fail(.returned)))
-    #expect(
-      try text(failed)
-        == "FRESH: dequeue 1 returned message 0.0 at 0.012000 s, but its publish definitely failed")
-    var unpublished = Story()
     unpublished.get(MessageID(client: ClientID(0), sequence: 7))
-    #expect(
-      try text(unpublished)
-        == "FRESH: dequeue 0 returned message 0.7 at 0.009000 s, but it was never published to "
-        + "this queue")
-    var early = Story()
     early.get(MessageID(client: ClientID(0), sequence: 0))
-    _ = early.publish(0)
-    #expect(
-      try text(early)
-        == "FRESH: dequeue 0 returned message 0.0 at 0.009000 s, but it was not published to this "
-        + "queue until 0.010000 s")
-    var foreign = Story()
+    early.publish(0)
     foreign.get(.foreign)
-    #expect(
-      try text(foreign).hasPrefix("FRESH: dequeue 0 returned a message with no ID from this run"))
+    for story in [failed, unpublished, early, foreign] {
+      #expect(check(story.history).witnesses(.linearizableFIFO).map(\.restates) == [[.integrity]])
+    }
   }
 
   @Test func whatWasReturnedOrNeverPublishedMustNotCome() {
@@ -150,7 +134,7 @@ import Testing
     #expect(bag?.judgement == expected)
   }
 
-  /// Of five gets that end with 404, only the first can hold a message.
+  /// Before rules 6: of five gets that end with 404, only the first can hold a message.
   @Test(
     arguments: [(404, 1, Judgement.held), (404, 2, .violated), (541, 2, .held)]
       as [(UInt16, Int, Judgement)])
@@ -164,7 +148,7 @@ import Testing
     let empty = story.begin(.get, client: 5, session: 5)
     story.add(.completed(empty, .ok(.empty)))
     for message in messages { story.get(message, client: 5) }
-    let bag = check(story.history).findings.first {
+    let bag = check(story.history, by: PolledQueueChecker.self).findings.first {
       $0.guarantee == .linearizableBag && $0.queue == QueueID(1)
     }
     #expect(bag?.judgement == expected)
@@ -196,6 +180,30 @@ import Testing
       $0.guarantee == .linearizableBag && $0.queue == QueueID(1)
     }
     #expect(bag?.judgement == expected)
+  }
+
+  /// A consumer with a prefetch of 1 acks some messages in a partition and some after its heal, and
+  /// all of them return. The cut and the reconnection explain one each.
+  @Test(arguments: [(1, 1, Judgement.held), (2, 0, .violated), (1, 2, .violated)])
+  func aReconnectionReleasesOnlyWhatCameAfterTheHeal(before: Int, after: Int, expected: Judgement) {
+    var story = Story()
+    story.consume(5, prefetch: 1)
+    var acked: [MessageID] = []
+    for (id, name, count) in [(UInt32(0), "isolate", before), (1, "heal", after)] {
+      story.fault(id, name, .began)
+      story.fault(id, name, .proved)
+      for _ in 0..<count {
+        let message = story.publish(4)
+        story.deliver(message, to: 5, queue: 1)
+        story.settle(message, by: 5)
+        acked.append(message)
+      }
+    }
+    for message in acked {
+      story.deliver(message, to: 5, redelivered: true, queue: 1)
+      story.settle(message, by: 5)
+    }
+    #expect(check(story.history).judgement(.linearizableBag, 1) == expected)
   }
 
   /// What excuses a message is what happened to it, and not to its session.
@@ -243,7 +251,7 @@ import Testing
         story.get(story.publish())
         story.fault(0, "kill", .proved)
         story.lose(session: 2)
-      } == .held)
+      } == .violated)
   }
 
   /// What is given back after somebody else got it for good had not gone back before.
@@ -254,27 +262,28 @@ import Testing
     story.get(message, client: 3, redelivered: true)
     story.settle(message, by: 3, .requeue)
     #expect(judgements(story) == [.violated, .violated])
-    // Its session may have been given up by the broker long before it was lost.
+    // The flags rule out that the lost session had it first.
     story.lose(session: 3)
-    #expect(judgements(story) == [.held, .held])
+    #expect(judgements(story) == [.violated, .violated])
   }
 
   @Test func twoOfThreeReturnsMustBeExplained() {
     var story = Story()
     let message = story.publish()
     story.get(message, client: 3)
-    story.get(message)
+    story.get(message, redelivered: true)
     story.lose(session: 3)
     #expect(judgements(story) == [.held, .held])
-    story.get(message)
+    story.get(message, redelivered: true)
     #expect(judgements(story) == [.violated, .violated])
   }
 
   @Test func aSessionThatIsLostLaterMayHaveBeenTheFirstToGetIt() {
     var story = Story()
     let message = story.publish()
-    story.get(message)
-    story.get(message, client: 3)
+    let early = story.begin(.get, client: 3, session: 3)
+    story.get(message, redelivered: true)
+    story.add(.completed(early, .ok(.message(story.receipt(message, 3, redelivered: false)))))
     story.lose(session: 3)
     #expect(judgements(story) == [.held, .held])
     // The end of the run loses nothing.
@@ -297,10 +306,11 @@ import Testing
         let operation = story.begin(.get, client: 3, session: 3)
         story.add(.completed(operation, .info(.timeout)))
       }
-      for message in [third, first, second] { story.get(message) }
+      story.lose(session: 3)
+      for message in [third, first, second] { story.get(message, redelivered: message != third) }
       return story
     }
-    #expect(judgements(story(doubts: 1)) == [.violated, .held])
+    #expect(judgements(story(doubts: 1)) == [.violated, .violated])
     #expect(judgements(story(doubts: 2)) == [.held, .held])
   }
 
@@ -310,18 +320,11 @@ import Testing
     check(story.history).judgement(.linearizableFIFO, queue)
   }
 
-  @Test func pushedMessagesAreNotJudged() {
+  @Test func aQueueWithoutDeliveriesIsNotJudged() {
     var story = Story()
     story.deliver(story.publish())
-    let reason =
-      "messages were pushed to consumers; linearizability needs polling with basic.get"
-    #expect(self.reason(story) == .notExercised(reason))
-    var consumer = Story()
-    consumer.get(consumer.publish())
-    _ = consumer.begin(.consume(prefetch: 1), client: 3, session: 3)
-    #expect(self.reason(consumer) == .notExercised(reason))
-    #expect(
-      self.reason(consumer, queue: 1) == .notExercised("no dequeue was answered"))
+    #expect(reason(story) == .held)
+    #expect(reason(story, queue: 1) == .notExercised("no dequeue was answered"))
   }
 
   @Test func deadLettersAreNotJudged() {
@@ -330,7 +333,7 @@ import Testing
     var history = story.history
     history.header.queues[0].deadLetters = QueueID(1)
     let report = check(history)
-    #expect(report.judgement(.linearizableFIFO, 0)?.name == "not exercised")
+    #expect(report.judgement(.linearizableFIFO, 0) == .held)
     #expect(report.judgement(.linearizableFIFO, 1)?.name == "not exercised")
   }
 
@@ -361,7 +364,7 @@ import Testing
         shapes[Int(seed % 3)], seed: seed)
       operations = QueueHistory.completingBatches(operations)
       let log = try QueueOperations(ordering: operations, values: values)
-      let report = check(QueueHistory.make(operations, seed: seed))
+      let report = check(QueueHistory.make(operations, seed: seed), by: PolledQueueChecker.self)
       try #require(report.failures == [], "seed \(seed)")
       guard report.judgement(.linearizableFIFO)?.name != "not exercised" else { continue }
       let expected = [

@@ -9,7 +9,7 @@ import Testing
 /// Of queues that are not judged nothing is kept that grows with their messages.
 @Suite struct PolledQueueTests {
   private func recorded(_ story: Story) throws -> [Int] {
-    var checker = LinearizableQueueChecker(header: story.header, criteria: Story.criteria)
+    var checker = PolledQueueChecker(header: story.header, criteria: Story.criteria)
     for event in story.history.events { try checker.observe(event) }
     return checker.queues.map(\.recorder.eventCount)
   }

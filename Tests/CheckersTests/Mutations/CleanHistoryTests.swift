@@ -25,7 +25,7 @@ import Testing
       let history = LegalBroker.makeQuirky(seed: seed).history
       let report = CheckerSuite.check(history, criteria: Story.criteria)
       try #require(report.failures == [], "seed \(seed)")
-      for finding in report.findings {
+      for finding in report.findings where !finding.isOfLetterMovedAgain(in: history) {
         try #require(
           finding.judgement != .violated,
           "seed \(seed): \(finding.guarantee) \(finding.witnesses.map(\.text))")
@@ -75,5 +75,15 @@ import Testing
       #expect(shown[quirk, default: 0] > 45, "\(quirk): \(shown)")
       #expect(counts[quirk, default: 0] > 200, "\(quirk): \(counts)")
     }
+  }
+}
+
+extension Finding {
+  /// In a failure, `LegalBroker` may put a dead letter back into its mirrored queue. That is legal,
+  /// but not linearizable.
+  func isOfLetterMovedAgain(in history: History) -> Bool {
+    LinearizableQueueChecker.guarantees.contains(guarantee) && judgement == .violated
+      && history.header.queues[Int(queue.rawValue)].deadLetters != nil
+      && !witnesses.contains(where: \.isOutsideFailures)
   }
 }

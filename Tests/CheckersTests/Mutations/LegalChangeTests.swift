@@ -114,7 +114,11 @@ import Testing
       changed += 1
       let report = CheckerSuite.check(history, criteria: Story.criteria)
       try #require(report.failures == [], "seed \(seed)")
-      for finding in report.findings {
+      for finding in report.findings where !finding.isOfLetterMovedAgain(in: history) {
+        // The change does not ask whether a lost session had room for the first delivery.
+        if change == .flag, LinearizableQueueChecker.guarantees.contains(finding.guarantee) {
+          continue
+        }
         try #require(
           finding.judgement != .violated,
           "seed \(seed): \(finding.guarantee) \(finding.witnesses.map(\.text))")

@@ -82,7 +82,8 @@ import Testing
       let hits = expected.filter { $0.guarantee == aim }
       try #require(hits.contains { $0.witnesses.contains { mutation.isNamed(by: $0) } }, what)
     }
-    for finding in violated {
+    // Most anomalies also leave the history without a linearization.
+    for finding in violated where !LinearizableQueueChecker.guarantees.contains(finding.guarantee) {
       try #require(
         mutation.admissible.contains(finding.guarantee),
         "\(what): \(finding.guarantee) \(finding.witnesses.map(\.text))")

@@ -27,7 +27,7 @@ import Testing
       .diskError(.random, FaultOptions().setting(.operations, to: [DiskOperation.read])),
       .memoryAlarm(.all), .diskAlarm(.half), .wipe(.trigger), .addMember(.random),
       .removeMember(.random), .replaceNode(.random), .drain(.random), .revive(.all),
-      .enableFeatureFlags, .killForever(.minority), .resetLinks(.all),
+      .enableFeatureFlags, .killForever(.minority), .resetLinks(.all), .checkpoint(.all),
       .clockJump(.all, FaultOptions().setting(.offset, to: Duration.seconds(3_600))),
       .clockStrobe(.random, FaultOptions().setting(.direction, to: ClockDirection.backward)),
       .corruptFile(.random, FaultOptions().setting(.files, to: [DataFileRole.snapshot])),

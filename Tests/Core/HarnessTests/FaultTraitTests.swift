@@ -22,7 +22,7 @@ import Testing
     #expect(
       kinds { $0.endedBy != .heal && !$0.operatesOnNode }
         == ofPrograms.union(
-          [.resetClients, .resetLinks, .holdAtCall, .crashAtCall]
+          [.resetClients, .resetLinks, .holdAtCall, .crashAtCall, .checkpoint]
             + ErlangProcess.allCases.map(\.fault)))
   }
 
@@ -56,7 +56,7 @@ import Testing
     #expect(kinds(\.needsOnlyClientLinks) == [.cutClients, .resetClients, .heal])
     let requests: Set<FaultKind> = [
       .setMirroring, .synchronise, .transferLeader, .memoryAlarm, .diskAlarm, .addMember, .revive,
-      .enableFeatureFlags,
+      .enableFeatureFlags, .checkpoint,
     ]
     #expect(kinds { $0.has(.administrative) } == requests)
   }

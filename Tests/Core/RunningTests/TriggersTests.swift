@@ -71,7 +71,7 @@ import Testing
     let clock = VirtualClock(executor)
     let triggers = Triggers(schedule([.leaderChange(.quorum)]), queues: Self.queues)
     let came = try executor.run {
-      await triggers.wait(for: FaultID(0), until: clock.now() + .seconds(20), clock)
+      await triggers.wait(for: FaultID(0)) { try await clock.sleep(for: .seconds(20)) }
     }
     #expect(!came && executor.now == .zero + .seconds(20))
   }
@@ -86,7 +86,7 @@ import Testing
       triggers.observe(self.leads(2, 1))
     }
     let comes = try executor.run {
-      await triggers.wait(for: FaultID(0), until: clock.now() + .seconds(60), clock)
+      await triggers.wait(for: FaultID(0)) { try await clock.sleep(for: .seconds(60)) }
     }
     #expect(comes && executor.now == .zero + .seconds(1))
   }

@@ -94,6 +94,10 @@ import Workloads
       // An upgrade starts what was stopped.
       let ends = end == .start ? [end, .upgrade] : [end]
       let later = scenario.steps[(index + 1)...].filter { ends.contains($0.fault.kind) }
+      let targets =
+        step.fault.target == .all ? (1...3).map { .node(NodeID($0)) } : step.fault.target?.members
+      let ended = later.flatMap { $0.fault.target?.members ?? [] }
+      if targets?.allSatisfy(ended.contains) == true { continue }
       #expect(
         later.contains { step in
           guard let target = step.fault.target else { return true }

@@ -16,6 +16,8 @@ package struct KnownBug: Hashable, Sendable {
     case khepri
     /// The queue had more than 32.
     case manyConsumers
+    /// The queue had fewer members than the cluster had nodes.
+    case nodeWithoutReplica
     /// `progress` was violated in one of these ways.
     case stall([LivenessSymptom])
     /// The crash report contains this text.
@@ -24,6 +26,8 @@ package struct KnownBug: Hashable, Sendable {
     case noCrash
     /// If the replicas' traces are complete, they first differ in this way.
     case divergentCommands, divergentStates
+    /// The traces of each failing queue show this, and no broken rule that cannot follow from it.
+    case outdatedAck
     /// If the states of the failing queues were saved, they have this sign.
     case state(StateSign)
     /// They were saved, and have it.
@@ -44,6 +48,10 @@ package struct KnownBug: Hashable, Sendable {
     case suspectedConsumer = "suspected-consumer"
     /// A single active consumer is still being preempted.
     case quiescingConsumer = "quiescing-consumer"
+    /// The leader waits for a replica to accept a snapshot.
+    case pendingSnapshot = "pending-snapshot"
+    /// A replica's log ends with entries of an earlier term, which it has not applied.
+    case outdatedTail = "outdated-tail"
     /// The stream has had another writer.
     case streamElection = "stream-election"
     /// A channel uses the stream, but is no listener of its coordinator.
@@ -95,6 +103,12 @@ package struct KnownBug: Hashable, Sendable {
     guard !release.numbers.isEmpty else { return false }
     let fix = alsoFixedIn.first { $0.series == release.series } ?? fixedIn
     return ReleaseRange.from(since, before: fix).contains(release)
+  }
+
+  /// What it may also violate: replicas that diverge disagree about who holds which message.
+  package var consequences: [Guarantee] {
+    symptoms.contains(.stateMachineSafety)
+      ? [.linearizableFIFO, .linearizableBag, .noResurrection, .exclusiveHold] : []
   }
 
   /// Whether a run shows the bug's symptoms.

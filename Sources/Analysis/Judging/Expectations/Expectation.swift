@@ -140,7 +140,7 @@ extension ExpectationTerm {
     case .verdict(let wanted): return verdict(worst, of: run, wanted)
     case .judgement(let guarantee, let wanted):
       var judgements = queues.compactMap { run.judgement.judgement(of: guarantee, for: $0) }
-      // Only polled queues can test linearizability; a pushed queue beside them does not count.
+      // In results of earlier releases, only the polled queue of a pair tested linearizability.
       let hasPolledTwin = queues.contains { $0.description.name.hasSuffix(".polled") }
       if hasPolledTwin, [.linearizableFIFO, .linearizableBag].contains(guarantee) {
         let tested = judgements.filter { if case .notExercised = $0 { false } else { true } }

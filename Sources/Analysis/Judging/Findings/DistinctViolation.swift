@@ -62,7 +62,12 @@ package struct DistinctViolation {
     if guarantee == .clusterRecovers { return finding.guarantee == .clusterRecovers }
     guard type.kind == kind else { return false }
     if guarantee == .replicasAgree { return finding.guarantee == .stateMachineSafety }
-    if guarantee == .linearizableFIFO { return finding.guarantee == .linearizableBag }
+    if guarantee == .linearizableFIFO, guarantees.contains(.linearizableBag) { return true }
+    // A queue that loses or resurrects messages is not linearizable either.
+    if guarantee == .linearizableBag {
+      return [.atLeastOnce, .integrity, .noResurrection].contains(finding.guarantee)
+        && !type.queues.contains { $0.decides(.linearizableBag) || $0.decides(.linearizableFIFO) }
+    }
     // A lost message is never processed; one that is processed twice is another problem.
     return guarantee == .exactlyOnceEffect && finding.guarantee == .atLeastOnce
       && (type.count(.effectsAfterSettledAck) ?? 0) == 0
@@ -81,6 +86,12 @@ package struct DistinctViolation {
 
   /// What happened, as a short clause.
   package var clause: String {
+    guard let failure = finding.witnesses.first?.raftFailure else { return symptomClause }
+    return finding.guarantee == .stateMachineSafety
+      ? failure.clause : "\(failure.clause), and \(symptomClause)"
+  }
+
+  private var symptomClause: String {
     let count = max(1, finding.violations)
     return switch finding.guarantee {
     case .atLeastOnce: "\(Readable.counted(count, "confirmed message")) lost"

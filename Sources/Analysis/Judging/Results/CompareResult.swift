@@ -29,8 +29,7 @@ package struct CompareResult: Hashable, Sendable {
 
   /// A warning if the rules of its verdict have been corrected since; nil if they are today's.
   package var rulesWarning: String? {
-    // Rules 5 changed only what a violation is attributed to.
-    guard rules < (verdict == .valid ? .effects : .current) else { return nil }
+    guard rules < .current else { return nil }
     return "This result was reached under rules that have since been corrected, so a pass may be "
       + "wrong. Run stoat check on it to apply today's rules."
   }

@@ -64,6 +64,8 @@ extension QueueResult {
       text: WitnessText(field("text", \.text, .string)))
     let symptom = try field("symptom", \.symptom, .optional(.choice), omitting: nil)
     witness.symptom = symptom ?? releasedSymptoms.first { witness.text.hasPrefix($0.0) }?.1
+    witness.raftFailure = try field(
+      "raft_failure", \.raftFailure, .optional(.choice), omitting: nil)
     return witness
   }
 

@@ -78,6 +78,8 @@ package enum ResultsFile {
       timeline.mirrorFailures = try field(
         "mirror_failures", \.timeline.mirrorFailures, .optional(MirrorFailure.listCodec),
         omitting: nil)
+      timeline.exercises = try field(
+        "replication_rules", \.timeline.exercises, RuleExercise.listCodec, omitting: [])
       var judgement = RunJudgement(
         queues: queues, schedule: schedule, timeline: timeline, warnings: warnings)
       judgement.traffic = traffic

@@ -253,6 +253,8 @@ package struct EnvironmentSetting: Hashable, Sendable {
   /// The name of the setting that a system has that was running before; its value is where.
   package static let attachedTo = SettingKey.attachedTo.rawValue
 
+  /// The name of a setting for each scenario of the suite that could not run beside this one.
+  package static let leftOut = "left out of the suite"
   /// How the names of settings begin that say on which host a node was: its value begins with the
   /// host's name and a comma.
   package static let hostOfNode = "host of "

@@ -57,19 +57,21 @@ package struct HistoryJudge: Sendable {
     var plan = plan
     plan.criteria.deliveryLimitedQueues = plan.queues
       .filter { $0.options.deliveryLimit > 0 || $0.dropPolicy.deliveryLimit != nil }.map(\.id)
-    if plan.criteria.rules >= .evidence {
+    if plan.criteria.rules.countsDeliveryLimits {
       // Of a negative limit and another one, RabbitMQ applies the other.
       let limits = plan.queues.map { (id: $0.id, limit: $0.declaredDeliveryLimits.max()) }
       plan.criteria.deliveryLimitedQueues = limits.filter { ($0.limit ?? -1) >= 0 }.map(\.id)
       plan.criteria.unlimitedQueues = limits.filter { ($0.limit ?? 0) < 0 }.map(\.id)
-      plan.criteria.datesLosses = !plan.schedule.steps.isEmpty
     }
+    plan.criteria.datesLosses = plan.criteria.rules.datesLosses && !plan.schedule.steps.isEmpty
     // In a rehearsal, a limit explains only the losses that the attribution lists.
     plan.criteria.allowances = attribution?.migration == nil ? plan.queueAllowances : []
-    if plan.criteria.rules >= .account, isPlanKnown, plan.application == nil {
+    if plan.criteria.rules.keepsAccount, isPlanKnown, plan.application == nil {
       plan.criteria.atMostOnceSources = plan.atMostOnceSources
     }
-    if plan.criteria.rules >= .account { plan.criteria.consumerTimeouts = plan.consumerTimeouts }
+    if plan.criteria.rules.followsConsumerTimeouts {
+      plan.criteria.consumerTimeouts = plan.consumerTimeouts
+    }
     plan.criteria.explainedLosses = attribution?.explained ?? [:]
     self.attribution = attribution
     if attribution?.folding.isNeeded == true { folding = attribution?.folding }
@@ -87,7 +89,7 @@ package struct HistoryJudge: Sendable {
     destroyed = DestroyedQueues(plan, system: header.system)
     faults = FaultEffectTracker(
       header: header, plan: liveness,
-      followsMirrors: plan.criteria.rules >= .causes
+      followsMirrors: plan.criteria.rules.mirroredLossesNeedCause
         && header.queues.contains { $0.kind == .mirrored })
     if ImportedKnowledge(header) == nil { latency = LatencyTracker(header: header) }
     healedSteps = Dictionary(
@@ -162,10 +164,13 @@ package struct HistoryJudge: Sendable {
   package mutating func conclude(truncation: String? = nil) -> Judged {
     precondition(!isSplit, "a split judge is joined before it concludes")
     var report = suite.conclude()
-    locateLosses(in: &report)
+    let traces = traceEvidence(for: report)
+    for place in report.answers.indices {
+      traces?.explain(&report.answers[place].report, of: header.queues)
+    }
     latency?.confirm(late: suite.lateConfirms)
     timeline.dateLogLines(by: header)
-    if self.plan.criteria.rules >= .effects { timeline.effects = faults.effects.merged }
+    if self.plan.criteria.rules.recordsEffects { timeline.effects = faults.effects.merged }
     timeline.mirrorFailures = faults.mirrorFailures
     let answers = report.answers.map { answer in
       var answer = answer
@@ -188,7 +193,7 @@ package struct HistoryJudge: Sendable {
       let times = latency?.times(of: run.queues[index].description.id)
       run.queues[index].latency = times.flatMap(QueueLatency.init)
       run.queues[index].claimStateMachineSafety()
-      guard plan.criteria.rules >= .account, plan.application == nil else { continue }
+      guard plan.criteria.rules.keepsAccount, plan.application == nil else { continue }
       run.queues[index].requireAccount(
         of: plan.queues[index], generatorVersion: isPlanKnown ? plan.generatorVersion : nil)
     }
@@ -198,25 +203,33 @@ package struct HistoryJudge: Sendable {
     }
     if isPlanKnown { run.warnings += disagreements }
     if plan.needsEveryFault { run.requireEveryFault() }
+    run.recordExercises(of: plan.exercises, in: traces)
     run.restoreHoldClaims(of: plan)
     run.requireGroupMinimums(of: plan)
     run.application = attribution.map { ApplicationResult($0, timeline: timeline) }
     run.require(traffic.conclude(), untouched: traffic.untouchedQueues)
     run.discount(timeline.hostOutages, in: plan)
+    run.claimIntactMirrors(for: plan.exercises)
+    if plan.criteria.rules.claimsOutsideFailures, plan.application == nil,
+      ImportedKnowledge(header) == nil
+    {
+      run.claimOutsideFailures(
+        of: plan, planned: self.plan.queues,
+        isFaulted: !isPlanKnown || !plan.schedule.steps.isEmpty, faults: faults)
+      run.notePriorities(of: plan)
+      run.noteMissingTraces()
+    }
     return Judged(
       run: run, plan: plan, isPlanKnown: isPlanKnown, header: header, length: last - .zero,
       answers: answers, imported: imported, ownFindings: report.findings)
   }
 
-  /// The traces cannot identify the messages of an application.
-  private func locateLosses(in report: inout SuiteReport) {
-    guard let traces = plan.criteria.traces, plan.application == nil,
-      report.findings.contains(where: { $0.guarantee == .atLeastOnce && !$0.witnesses.isEmpty })
-    else { return }
-    let locator = LossLocator(traces)
-    for place in report.answers.indices {
-      locator.explain(&report.answers[place].report, of: header.queues)
-    }
+  /// Nil unless it is needed. The traces cannot identify the messages of an application.
+  private func traceEvidence(for report: SuiteReport) -> TraceEvidence? {
+    guard plan.application == nil,
+      !plan.exercises.isEmpty || report.findings.contains(where: TraceEvidence.explains)
+    else { return nil }
+    return plan.criteria.traces.map(TraceEvidence.init)
   }
 
   /// Where the plan and the history tell of two runs, though not surely.

@@ -44,7 +44,7 @@ extension ImportedKnowledge {
     var report = report
     report.findings = report.findings.compactMap { finding in
       if judgeable.contains(finding.guarantee) {
-        return doubtingSideQueues(allowingDrops(allowingOtherMatches(finding)))
+        return doubtingOmissions(allowingDrops(allowingOtherMatches(finding)))
       }
       guard let reason = missing(for: finding.guarantee) else { return nil }
       return Finding(
@@ -85,14 +85,17 @@ extension ImportedKnowledge {
     }
   }
 
-  /// The export of a template cannot show that its churned or bound queues lost nothing.
-  private func doubtingSideQueues(_ finding: Finding) -> Finding {
-    guard gaps.contains(.sideQueues), finding.guarantee == .atLeastOnce, finding.judgement == .held
+  /// An export does not pass without the side queues or the evidence that its run had.
+  private func doubtingOmissions(_ finding: Finding) -> Finding {
+    guard !gaps.isDisjoint(with: [.sideQueues, .evidence]), finding.guarantee == .atLeastOnce,
+      finding.judgement == .held
     else { return finding }
     var finding = finding
     finding.judgement = .unknown(
-      "the EDN export omits the messages of churned and bound queues; check the run or its JSONL "
-        + "export")
+      gaps.contains(.sideQueues)
+        ? "the EDN export omits the messages of churned and bound queues; check the run or its "
+          + "JSONL export"
+        : "the EDN export omits evidence that the verdict needs; check the run")
     return finding
   }
 

@@ -16,6 +16,29 @@ extension RunJudgement {
           + missed.shortcoming))
   }
 
+  /// Stoat's clients set no priority, so the order of a priority queue is checked on one level.
+  mutating func notePriorities(of plan: TestPlan) {
+    for (index, queue) in plan.queues.enumerated() {
+      guard let levels = queue.options.arguments["x-max-priority"]?.integer, levels > 0 else {
+        continue
+      }
+      queues[index].measures.append(
+        Measure(.unusedPriorities, queue: queue.id, .count(Int(levels))))
+    }
+  }
+
+  mutating func noteMissingTraces() {
+    for (index, queue) in queues.enumerated()
+    where queue.required.contains(.stateMachineSafety) && queue.finding(.stateMachineSafety) == nil
+    {
+      let reason =
+        "the traces of the replicas are not with the history; check the run or its bundle"
+      queues[index].findings.append(
+        Finding(
+          guarantee: .stateMachineSafety, queue: queue.description.id, judgement: .unknown(reason)))
+    }
+  }
+
   /// Plans up to generator version 2 dropped the claim of `exclusive-hold` wherever a consumer
   /// could time out. The ledger excuses only those that did, so the claim applies again.
   mutating func restoreHoldClaims(of plan: TestPlan) {

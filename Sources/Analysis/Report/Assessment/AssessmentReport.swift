@@ -88,6 +88,9 @@ package struct AssessmentReport {
     if let warning = MachineOverload.warning(about: assessment.results.map(\.run)) {
       lines += TextWrapping.lines(warning, width: style.width)
     }
+    for sentence in RuleCoverage(of: assessment.results.map(\.run)).sentences {
+      lines += TextWrapping.lines(sentence, width: style.width)
+    }
     if let changes = ChangeList(assessment.results.map(\.run)).sentence {
       lines += TextWrapping.lines(changes, width: style.width)
     }

@@ -44,6 +44,7 @@ package struct CampaignReport {
     if !summary.results.isEmpty {
       var tables = summary.sections.map(\.block)
       tables.insert(matrix, at: min(1, tables.count))
+      tables.append(RuleCoverage(of: summary.results.map(\.run)).section())
       tables.append(ChangeList(summary.results.map(\.run)).section)
       body += tables + [.section("Runs", [.table(runs)]), .page([threats])]
     }

@@ -89,7 +89,8 @@ package struct CampaignTable {
     }
     let changes = ChangeList(results.map(\.run)).sentence.map { [RichText.text($0)] } ?? []
     let overload = [MachineOverload.warning(about: results.map(\.run))].compactMap(\.self)
-    return lines + [.text(verdicts), .text(Self.legend)] + overload.map(RichText.text) + changes
+    let remarks = RuleCoverage(of: results.map(\.run)).sentences + overload
+    return lines + [.text(verdicts), .text(Self.legend)] + remarks.map(RichText.text) + changes
   }
 
   private func total(_ kind: QueueKind, in cohort: CampaignSummary.Cohort) -> String {

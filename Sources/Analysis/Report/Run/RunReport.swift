@@ -45,7 +45,7 @@ package struct RunReport {
     let verdict = RichText.text(result.verdictLine).toned(result.verdict.tone)
     let closing: [Block] = [
       .section("Reproduce", [.code([run.reproduce])]), .list(texts: expectation),
-      .paragraph(verdict), .text(result.rulesWarning),
+      .text(run.linearizabilityLimits), .paragraph(verdict), .text(result.rulesWarning),
     ]
     let results = sections.filter { section in
       if case .section(_, let id?, _) = section {
@@ -94,6 +94,7 @@ package struct RunReport {
         [.drawing(OperationTimeline(run: run, traces: traces).markup)]),
       .section("Message outcomes", id: "ledger", showsQueues ? [.page(figures.ledger)] : []),
       .section("Violations", id: "violations", violations.blocks),
+      RuleCoverage(of: [run]).section(),
       .section("Broker crashes", id: "crashes", events.crashes),
       .section("Not tested or unknown", id: "open", openFindings),
       .section("Threats to validity", id: "threats", [.list(threats)]),
@@ -110,8 +111,10 @@ package struct RunReport {
 
   private var opening: [Block] {
     let (summary, words, verdict) = (RunSummary(result), PlainSummary(result), result.verdict)
-    let answer: [RichText] = [summary.headline, result.rulesWarning, run.identity.disclaimer]
-      .compactMap { $0.map(RichText.text) }
+    let answer: [RichText] = [
+      summary.headline, result.rulesWarning, run.linearizabilityLimits, run.identity.disclaimer,
+    ]
+    .compactMap { $0.map(RichText.text) }
     let meaning =
       verdict == .invalid
       ? "The verdict is invalid: it describes the tested system, not the test." : ""

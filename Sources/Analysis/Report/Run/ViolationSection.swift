@@ -42,7 +42,7 @@ struct ViolationSection {
       page.append(.paragraph(.text("There are no message traces: \(gap).").toned(.doubtful)))
     }
     // Each story quotes its example.
-    if teller == nil || finding.witnesses.count > MessageStories.storiesPerViolation {
+    if teller == nil || finding.witnesses.count > violation.storyWitnesses.count {
       page.append(examples(of: finding))
     }
     let first = finding.witnesses.prefix(violation.isRequired ? Self.exampleLimit : 1).map {

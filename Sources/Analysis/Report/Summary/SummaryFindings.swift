@@ -56,6 +56,7 @@ struct SummaryFindings {
     }
     lines += logLines(layout) + unknownLines(layout) + controlLines(layout)
     lines += excusedLosses.flatMap { layout.paragraph($0) }
+    if let limits = run.linearizabilityLimits { lines += layout.paragraph(limits, tone: .faint) }
     if let warning {
       let wordings = ["Warning: \(Self.ended(warning))", "There is a warning; see --verbose."]
       lines += layout.paragraph(oneOf: wordings, limit: 4, tone: .doubtful)

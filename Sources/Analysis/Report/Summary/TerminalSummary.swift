@@ -85,8 +85,9 @@ package struct TerminalSummary {
     let overload = MachineOverload.warning(about: [run]).map {
       layout.paragraph($0, tone: .doubtful)
     }
+    let rules = RuleCoverage(of: [run]).sentences.flatMap { layout.paragraph($0, tone: .plain) }
     let all: [[String]] = [
-      opening, layout.lines(of: summary.table) + (overload ?? []),
+      opening, layout.lines(of: summary.table) + (overload ?? []) + rules,
       findings.lines(layout, shown: shown, examples: examples),
       ApplicationSection(run)?.lines(layout) ?? [], closing,
     ]

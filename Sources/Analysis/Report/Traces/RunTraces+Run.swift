@@ -26,7 +26,9 @@ extension Violation {
     let distinct = finding.witnesses.filter { witness in
       witness.message.map { seen.insert($0).inserted } ?? true
     }
-    let count = min(MessageStories.storiesPerViolation, distinct.count)
+    // One counterexample refutes linearizability, and the others mostly repeat another guarantee's.
+    let isLinearizability = [.linearizableFIFO, .linearizableBag].contains(finding.guarantee)
+    let count = min(isLinearizability ? 1 : MessageStories.storiesPerViolation, distinct.count)
     if count < 2 { return Array(distinct.prefix(count)) }
     return (0..<count).map { distinct[$0 * (distinct.count - 1) / (count - 1)] }
   }

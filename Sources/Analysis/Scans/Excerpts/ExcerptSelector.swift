@@ -83,7 +83,9 @@ package struct ExcerptSelector: Sendable {
     let isLoss = guarantee == .atLeastOnce || guarantee == .deadLetters
     rules =
       isLoss && witness.message == .foreign
-      ? .ofSideClients : guarantee.excerptRules(of: queue, in: header)
+      ? .ofSideClients
+      : (witness.restates.isEmpty ? guarantee : .linearizableFIFO).excerptRules(
+        of: queue, in: header)
     if isLoss { census = ConfirmCensus(queues: header.queues) }
     related = Self.related(to: queue, in: header)
     namedMessages = messages.union(witness.message.map { [$0] } ?? [])

@@ -31,7 +31,9 @@ package struct WitnessReduction {
     var criteria = criteria
     criteria.witnessLimit = max(criteria.witnessLimit, ExcerptSelector.maximumCompanions)
     self.criteria = criteria
-    checkers = CheckerSuite.all.filter { $0.guarantees.contains(excerpt.guarantee) }
+    // Only the witnesses of the specification restate a guarantee.
+    let needed = [excerpt.guarantee] + (excerpt.witness.restates.isEmpty ? [] : [.linearizableFIFO])
+    checkers = CheckerSuite.all.filter { $0.guarantees.contains(where: needed.contains) }
   }
 
   mutating func run() -> MinimalWitness {

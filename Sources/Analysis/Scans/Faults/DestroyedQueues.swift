@@ -25,7 +25,7 @@ package struct DestroyedQueues: Sendable {
 
   private let queues: [QueuePlan]
   private let nodeCount: Int
-  private let rules: RulesVersion
+  private let rules: Rules
   /// By classic or mirrored queue: the nodes that have a copy.
   private var copies: [QueueID: Set<NodeID>] = [:]
   /// The nodes whose quorum queue replicas are gone. A wiped node may stay outside its queues
@@ -41,7 +41,8 @@ package struct DestroyedQueues: Sendable {
   /// `system` is that of the history's header.
   package init(_ plan: TestPlan, system: String = "") {
     let name = system.prefix { $0 != " " }
-    hasRaftMetadata = plan.criteria.rules >= .account && ["simulated", "stoat-node"].contains(name)
+    hasRaftMetadata =
+      plan.criteria.rules.knowsEmbeddedMetadata && ["simulated", "stoat-node"].contains(name)
     queues = plan.queues
     nodeCount = plan.cluster.nodes
     rules = plan.criteria.rules

@@ -59,9 +59,9 @@ package struct FaultTrafficTracker: Sendable {
 
   /// `applicationRules` is nil if Stoat's own clients ran.
   package init(
-    header: HistoryHeader, mayHaveFaults: Bool = true, applicationRules: RulesVersion? = nil
+    header: HistoryHeader, mayHaveFaults: Bool = true, applicationRules: Rules? = nil
   ) {
-    countsEveryLoss = applicationRules ?? .current < .account
+    countsEveryLoss = applicationRules?.keepsAccount == false
     if applicationRules != nil, !countsEveryLoss { interruptions = ProgramInterruptions(header) }
     self.mayHaveFaults = mayHaveFaults
     queues = header.queues.map(\.id)

@@ -25,6 +25,8 @@ package struct RunTimeline: Hashable, Sendable {
   package var effects: FaultEffects?
   /// The documented causes of loss in mirrored queues; nil without such queues, and before rules 5.
   package var mirrorFailures: [MirrorFailure]?
+  /// The replication rules that the plan aims at, and the others that the run reached.
+  package var exercises: [RuleExercise] = []
   /// results.json stores them as a warning.
   package var hostOutages: [HostOutage] = []
 

@@ -44,7 +44,7 @@ package struct CheckerSuite: Sendable {
     self.header = header
     self.criteria = criteria
     var checkers = checkers
-    if criteria.rules >= .account, checkers.contains(where: { $0 is any AccountingChecker.Type }) {
+    if criteria.rules.keepsAccount, checkers.contains(where: { $0 is any AccountingChecker.Type }) {
       census = ConfirmCensus(queues: header.queues)
       // The account of a template needs the checker that knows its queues.
       let needed: [(any Checker.Type, Bool)] = [
@@ -56,7 +56,15 @@ package struct CheckerSuite: Sendable {
         checkers.append(checker)
       }
     }
-    running = checkers.map { Running(checker: $0.init(header: header, criteria: criteria)) }
+    running = checkers.map(criteria.rules.implementation).map {
+      Running(checker: $0.init(header: header, criteria: criteria))
+    }
+    if let place = running.firstIndex(where: { $0.checker is LinearizableQueueChecker }),
+      var checker = running[place].checker as? LinearizableQueueChecker
+    {
+      checker.borrowsLog = running.contains { $0.checker is Redelivery }
+      running[place].checker = checker
+    }
   }
 
   /// Takes the next events, except skipped steps; a checker that fails takes no more.
@@ -119,11 +127,32 @@ package struct CheckerSuite: Sendable {
   /// What was found; called once, after the last event.
   package mutating func conclude() -> SuiteReport {
     var report = SuiteReport(header: header)
-    for place in running.indices { conclude(&running[place], into: &report) }
+    for place in running.indices {
+      let ledger = report.answers.firstIndex { $0.checker == Ledger.name }
+      shareRecords(with: place, accounts: ledger.map { report.answers[$0].report.accounts } ?? [])
+      conclude(&running[place], into: &report)
+      guard let ledger, let checker = running[place].checker as? LinearizableQueueChecker else {
+        continue
+      }
+      checker.amend(&report.answers[ledger].report)
+    }
     guard let census else { return report }
     let closing = AccountClosing(report.answers.map(\.report), census: census, criteria: criteria)
     for place in report.answers.indices { closing.close(&report.answers[place].report) }
     return report
+  }
+
+  /// Gives the linearizability check what other checkers have recorded for it.
+  private mutating func shareRecords(with place: Int, accounts: [QueueAccount]) {
+    guard var checker = running[place].checker as? LinearizableQueueChecker else { return }
+    checker.adopt(lossesOf: accounts)
+    if let lender = running.first(where: { $0.checker is Redelivery }),
+      let redelivery = lender.checker as? Redelivery
+    {
+      checker.adopt(logOf: redelivery)
+      running[place].failure = running[place].failure ?? lender.failure
+    }
+    running[place].checker = checker
   }
 
   /// Judges a whole history.

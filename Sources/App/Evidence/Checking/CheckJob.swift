@@ -92,6 +92,9 @@ package struct CheckJob: Sendable {
       answer.text.append(text)
       return verdict
     }
+    if input.isRun, let warning = HistoryCheck.applicationWarning(about: input.location) {
+      answer.complaints.append("warning: " + warning)
+    }
     do {
       switch task {
       case .report: return try report(input, &answer)

@@ -12,7 +12,7 @@ import Store
 /// the earlier one. A change to what a checker counts or decides needs a new case here.
 enum CheckerCorrection: Hashable, Sendable {
   // Made after the sixth release.
-  case causeRules
+  case specificationRules, causeRules
   // Made after the fifth release.
   case effectRules
   // Made after the fourth release.
@@ -30,8 +30,10 @@ enum CheckerCorrection: Hashable, Sendable {
   /// The first release wrote history format 1 and no digest of the history. The format of the
   /// history decides, not a version that the results or the environment claim.
   static func made(since recorded: CompareResult, historyFormat: Int) -> [CheckerCorrection] {
-    if recorded.rules >= .causes { return [] }
-    return [.causeRules] + madeUpToRules4(since: recorded, historyFormat: historyFormat)
+    if recorded.rules >= .specification { return [] }
+    if recorded.rules == .causes { return [.specificationRules] }
+    return [.specificationRules, .causeRules]
+      + madeUpToRules4(since: recorded, historyFormat: historyFormat)
   }
 
   private static func madeUpToRules4(since recorded: CompareResult, historyFormat: Int)
@@ -55,6 +57,8 @@ enum CheckerCorrection: Hashable, Sendable {
 
   var summary: String {
     switch self {
+    case .specificationRules:
+      "linearizability covers pushed deliveries, and claims apply wherever no failure reached"
     case .causeRules:
       "each message that a mirrored queue loses needs a documented cause at that time"
     case .effectRules:
@@ -85,7 +89,8 @@ enum CheckerCorrection: Hashable, Sendable {
   /// recorded answer where the history has what the change was about, so it remains unconfirmed.
   var isReproduced: Bool {
     switch self {
-    case .causeRules, .effectRules, .accountRules, .evidenceRules, .addedLiveness, .requeuePolicy,
+    case .specificationRules, .causeRules, .effectRules, .accountRules, .evidenceRules,
+      .addedLiveness, .requeuePolicy,
       .timeLimits,
       .addedFigures, .recoveryTimes, .brokerEvents, .shortLoad:
       true
@@ -98,6 +103,7 @@ enum CheckerCorrection: Hashable, Sendable {
   func undo(in result: inout CompareResult, of recheck: ResultRecheck) throws {
     // Reading results.json gives a term the earlier rule if it was recorded as not met.
     if self == .timeLimits { result.expectation = recheck.recorded.expectation }
+    if self == .specificationRules { result.rules = .causes }
     if self == .causeRules { result.rules = .effects }
     if self == .effectRules { result.rules = .account }
     if self == .accountRules { result.rules = .evidence }
@@ -114,6 +120,7 @@ enum CheckerCorrection: Hashable, Sendable {
     switch self {
     case .requeuePolicy: try Self.requeueToTheBack(in: &result, of: run)
     case .timeLimits: break
+    case .specificationRules: try Self.judgeWithoutSpecification(&result, of: run)
     case .causeRules: try Self.judge(&result, of: run, by: .effects)
     case .effectRules: try Self.judgeWithoutEffects(&result, of: run)
     case .accountRules: try Self.judgeWithoutAccount(&result, of: run)
@@ -129,6 +136,19 @@ enum CheckerCorrection: Hashable, Sendable {
     case .sendOrder: first.acceptUnflaggedRepeats(in: &result)
     case .possibleLosses: first.acceptPossibleLosses(in: &result)
     case .witnessChoice: first.acceptWitnesses(in: &result)
+    }
+  }
+
+  private static func judgeWithoutSpecification(_ result: inout RunResult, of run: RecheckedRun)
+    throws
+  {
+    for (place, queue) in try judge(&result, of: run, by: .causes).queues.enumerated() {
+      result.queues[place].measures.removeAll { MeasureKey.linearizabilityLimits.contains($0.key) }
+      if queue.finding(.stateMachineSafety) == nil {
+        result.queues[place].findings.removeAll { $0.guarantee == .stateMachineSafety }
+      }
+      let implied = run.judged.plan.queues[place].impliedClaims
+      result.queues[place].claimed.removeAll { implied.contains($0) && !queue.claimed.contains($0) }
     }
   }
 

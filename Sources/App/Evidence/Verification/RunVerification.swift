@@ -37,11 +37,18 @@ package struct RunVerification: Sendable {
     package var text: String
     /// The runs about which it says that today's rules change their verdict.
     package var changedVerdicts: [VerdictChange] = []
+    /// Whether it says that the result may be wrong although it follows from the files.
+    package var isWarning = false
 
     package init(question: Question, status: Status, text: String) {
       self.question = question
       self.status = status
       self.text = text
+    }
+
+    package init(warning text: String) {
+      self.init(question: .results, status: .note, text: text)
+      isWarning = true
     }
   }
 
@@ -127,6 +134,9 @@ package struct RunVerification: Sendable {
       text += ", except for those marked below"
     } else if outcome.corrected.contains(where: { !$0.correction.isReproduced }) {
       text += ", except for those marked ?"
+    }
+    if let warning = HistoryCheck.applicationWarning(about: directory.path) {
+      points.append(Point(warning: warning))
     }
     add(.results, .passed, text)
     let change = VerdictChange(recorded: recheck.recorded.verdict, today: recheck.today.verdict)

@@ -52,7 +52,7 @@ extension TestPlan {
   ///
   /// A classic queue has one copy and marks recovered messages as redelivered, replicas of a quorum
   /// queue apply one log, one node decides for each queue, and Raft groups need only a majority.
-  /// exclusive-hold, prefetch and FIFO linearizability are not promised: a queue requeues the
+  /// exclusive-hold and prefetch are not promised during failures: a queue requeues the
   /// messages of an unreachable node while its consumers still hold them, and gives those consumers
   /// full credit when the node returns.
   fileprivate mutating func claimEmbeddedGuarantees(_ options: SimulatorOptions) {

@@ -55,11 +55,7 @@ extension ResolvedSystem {
   private func checkTools(for plans: [TestPlan]) async throws {
     let schedules = plans.map(\.schedule)
     if schedules.contains(where: \.needsFaultFileSystem) {
-      if hosts == nil { try await HostsAtHand.checkFUSE() }
-      for host in hosts?.hosts.prefix(plans.map(\.cluster.nodes).max() ?? 0) ?? [] {
-        try await DiskMounts.checkUsable(
-          on: host.host, program: host.nodeExecutable, directory: host.directory)
-      }
+      try await checkFUSE(onFirst: plans.map(\.cluster.nodes).max() ?? 0)
     }
     if hosts == nil, schedules.contains(where: \.changesClocks) {
       _ = try await FakeClock.library(on: HostsAtHand.controller)
@@ -97,6 +93,14 @@ extension ResolvedSystem {
         "disk faults are left out: they need local nodes and FUSE", where: \.needsFaultFileSystem)
     }
     return (usable, omissions)
+  }
+
+  func checkFUSE(onFirst count: Int) async throws {
+    if hosts == nil { try await HostsAtHand.checkFUSE() }
+    for host in hosts?.hosts.prefix(count) ?? [] {
+      try await DiskMounts.checkUsable(
+        on: host.host, program: host.nodeExecutable, directory: host.directory)
+    }
   }
 
   func lacksNetem() async -> Bool {

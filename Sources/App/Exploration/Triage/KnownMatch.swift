@@ -23,7 +23,7 @@ struct KnownMatch: Hashable, Sendable {
         bug.symptoms == [.routing] || [nil, bug.queueType].contains(finding.signature.queueType)
       // A stall or a partition does not explain a loss beside it.
       return fitsType
-        && bug.symptoms.contains { symptom in
+        && (bug.symptoms + bug.consequences).contains { symptom in
           finding.symptom.guarantee == symptom.rawValue
             || (finding.isOnlyStall && finding.others.contains(symptom.rawValue))
         }

@@ -6,7 +6,7 @@ import Store
 
 /// The signs that the nodes found in the saved states of a failed run.
 struct StateEvidence {
-  private static let header = "% stoat-states 1"
+  private static let headers = ["% stoat-states 1\n", "% stoat-states 2\n"]
 
   /// For each queue, what each node that reported on it has found.
   private var signs: [QueueID: [[Substring]]] = [:]
@@ -19,7 +19,7 @@ struct StateEvidence {
   /// One text for each node; nil if it has none.
   init(files: [String?]) {
     nodeCount = files.count
-    for case let text? in files where text.hasBytePrefix(Self.header + "\n") {
+    for case let text? in files where Self.headers.contains(where: { text.hasBytePrefix($0) }) {
       for line in text.textLines.dropFirst().prefix(while: { !$0.isEmpty }) {
         guard let match = line.wholeMatch(of: #/% queue (\d+):(.*)/#), let id = UInt32(match.1)
         else { continue }

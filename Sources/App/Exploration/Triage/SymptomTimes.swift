@@ -16,6 +16,8 @@ struct SymptomTimes {
   private(set) var onset = Instant.never
   /// Whether a message was lost while the cluster was healthy, and nothing shows lasting damage.
   private(set) var hasLossWithoutFailure = false
+  /// Whether deliveries were wrong in a queue that shows no other damage.
+  private(set) var lacksDivergence = false
 
   /// `queues` have a witness of every loss.
   init(of signature: FindingSignature, in queues: [QueueResult], under effects: FaultEffects?) {
@@ -27,6 +29,13 @@ struct SymptomTimes {
         (from: $0.from, to: isOnWrite ? $0.from + Self.gap : $0.to)
       }
       onset = periods.map(\.to).reduce(onset, min)
+      // Without a sign of divergence, no known bug explains a wrong order or a returning ack.
+      let isOfDeliveries = [.linearizableFIFO, .linearizableBag, .noResurrection].contains(
+        finding?.guarantee)
+      if isOfDeliveries, !(Self.signsOfDivergence + [.atLeastOnce]).contains(where: queue.violates)
+      {
+        lacksDivergence = true
+      }
       guard signature.isLoss, !Self.signsOfDivergence.contains(where: queue.violates),
         let failures = effects?.only(.failures, in: EffectScope(consumersOf: queue.description))
       else { continue }

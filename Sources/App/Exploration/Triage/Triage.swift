@@ -55,7 +55,8 @@ final class Triage {
     if anyTime.bugs.isEmpty { return anyTime }
     let times = times(of: finding, in: queues)
     var inTime = KnownMatch(finding, version: version) {
-      !times.hasLossWithoutFailure && holds($0, for: queues, crash: finding.crash, by: times.onset)
+      !times.hasLossWithoutFailure && !times.lacksDivergence
+        && holds($0, for: queues, crash: finding.crash, by: times.onset)
     }
     inTime.leads = anyTime.bugs
     return inTime
@@ -172,8 +173,13 @@ final class Triage {
     case .manyConsumers:
       let consumers = (plan.clients ?? []).map(\.description).filter { $0.role == .consumer }
       return queues.contains { queue in consumers.count { $0.queue == queue.id } > 32 }
+    case .nodeWithoutReplica:
+      return queues.allSatisfy { $0.groupSize > 0 && $0.groupSize < plan.cluster.nodes }
     case .crashReason(let text): return crash?.hasInReason(text) == true
     case .noCrash: return crash == nil
+    case .outdatedAck:
+      let results = run.queues.filter { names.contains($0.description.name) }
+      return !results.isEmpty && results.allSatisfy(\.failedByOutdatedAck)
     case .divergentCommands: return tracesAllow(.firstDifferentCommand, in: names)
     case .divergentStates: return tracesAllow(.firstDifferentState, in: names)
     case .state(let sign):
@@ -211,5 +217,14 @@ extension TrialFinding {
       crash.map { "\($0.frame) crashed with the reason \($0.reason)." },
       caused.isEmpty ? nil : "Crashes that followed from it: \(Readable.list(caused)).",
     ].compactMap(\.self)
+  }
+}
+
+extension QueueResult {
+  /// Such an ack explains other violations only if a leader then lacked committed entries.
+  var failedByOutdatedAck: Bool {
+    let found = finding(.stateMachineSafety)?.witnesses.map(\.raftFailure) ?? []
+    return found.compactMap(\.self) == [.lostCommit, .outdatedAck]
+      || found == [.outdatedAck] && deciding.filter(violates) == [.stateMachineSafety]
   }
 }

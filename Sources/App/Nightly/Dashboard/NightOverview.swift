@@ -20,9 +20,10 @@ struct NightOverview {
     let gaps = (hasTasks ? summary.gaps : []).map { DashboardPage.paragraph($0, style: "doubtful") }
     let counts = Markup(joining: gaps) + counts
     let filter = DashboardPage.filter(statuses: Self.statuses)
+    let rules = summary.comparison.ruleSections.markup()
     let rest =
       cards.count > Self.maxUnfilteredCards
-      ? [filter, findings, counts] : [findings, counts, filter]
+      ? [filter, findings, rules, counts] : [findings, rules, counts, filter]
     let blocks = summary.comparison.blocks + summary.setbacks.map { .note(.text($0)) }
     let comparison =
       isRunning ? Markup() : Markup.tag("div", ["class": "comparison"], blocks.markup())

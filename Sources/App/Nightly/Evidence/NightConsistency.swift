@@ -153,9 +153,7 @@ struct NightConsistency {
     let computed = tracker.add(night).json
     var keys = Self.summaryKeys.filter { stored[$0] != computed[$0] }
     if Self.findings(in: stored) != Self.findings(in: computed) { keys.append("findings") }
-    if let figures = stored["comparison"], figures != computed["comparison"] {
-      keys.append("comparison")
-    }
+    keys += ["comparison", "replication"].filter { stored[$0] != nil && stored[$0] != computed[$0] }
     if keys.isEmpty {
       add(.passed, "\(name): the result, cells, runs and findings follow from the records")
     } else {

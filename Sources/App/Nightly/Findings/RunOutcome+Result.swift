@@ -25,10 +25,15 @@ extension RunOutcome {
         queueType: type.kind, knowsLosses: isSpoiled ? isProven : run.knowsLosses(of: type.kind),
         linearizable: linearizable == .yes && !run.doubts.isEmpty ? .unknown : linearizable)
     }
+    // A run that cannot tell whether a rule held has not exercised it.
+    let exercises = run.timeline.exercises.map {
+      isSpoiled ? RuleExercise($0.rule, queues: 0, detail: "a host failed") : $0
+    }
     scope = Scope(
       hosts: run.isAttached ? ["an attached cluster"] : run.hosts,
       faults: run.faultCourses.filter { $0.isProved && !$0.step.isUndo }.map(\.step.name),
-      answers: answers, isSpoiled: isSpoiled)
+      answers: answers, isSpoiled: isSpoiled, exercises: exercises,
+      omissions: RuleCoverage(of: [run]).omissions)
   }
 }
 

@@ -26,6 +26,7 @@ struct CellBuilder {
   private let notices: Notices
   /// Looking for a RabbitMQ or a tool starts processes, so each is looked for once.
   private var systems: [SystemSpec: ResolvedSystem] = [:]
+  private var surveys: [SystemSpec: ResolvedSystem] = [:]
   private var stableIDs: Set<CellID> = []
   private var shortfalls: [Needs: CommandFailure?] = [:]
 
@@ -42,7 +43,13 @@ struct CellBuilder {
   /// The cell without its label, or one per queue type for an application; throws if it cannot run.
   mutating func cells(of combination: MatrixCombination) async throws -> [RunnableCell] {
     var input = try ComparisonInput(combination.assignments)
-    let system = try await resolve(input.system)
+    var system = try await resolve(input.system)
+    if try input.plan.usesSuite {
+      if surveys[system.spec] == nil {
+        surveys[system.spec] = await system.surveyed(isDryRun: isDryRun)
+      }
+      system = surveys[system.spec] ?? system
+    }
     input.plan.seed = seeds[0]
     input.checksLiveness = system.capabilities.supports(.inspection)
     let flags: [String] = input.checksLiveness ? ["--check-liveness"] : []
@@ -108,6 +115,7 @@ struct CellBuilder {
   private mutating func check(_ plan: TestPlan, on system: ResolvedSystem, isOptional: Bool)
     async throws
   {
+    if isOptional, !plan.exercises.isEmpty { try SuiteOmission.requireSteps(of: plan, on: system) }
     try system.requireSupport(of: plan)
     let needs = Needs(
       system: system.spec, changesClocks: plan.schedule.changesClocks,

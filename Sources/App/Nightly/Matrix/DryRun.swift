@@ -19,7 +19,7 @@ package enum DryRun {
       longest = max(longest, each)
       lines.append(row("\(runnable.cell.id)", "\(own.count)", words(each), runnable.cell.label))
     }
-    if !skipped.isEmpty { lines += ["", "Left out of scenario: all"] + skipped.map { "  " + $0 } }
+    if !skipped.isEmpty { lines += ["", "Scenarios left out:"] + skipped.map { "  " + $0 } }
     let workers = max(1, min(jobs, runs.count))
     let estimate = max(total / workers, longest)
     lines.append("")

@@ -87,13 +87,16 @@ package struct MatrixValue: Sendable {
     return safe.text
   }
 
-  /// One value per scenario if this names several, as a list or as `all`; otherwise itself.
+  /// One value per scenario if this names several, as a list, a suite or `all`; otherwise itself.
   var alternatives: [MatrixValue] {
     guard name == Self.scenario, !isMap, !items.isEmpty else { return [self] }
     // The name of a file may contain a comma.
     let names = items.flatMap { $0.contains(byte: ".") ? [$0] : $0.fields(separatedBy: ",") }
     guard !names.isEmpty else { return [self] }
     return names.flatMap { written -> [MatrixValue] in
+      if WrittenName.matches(written, ScenarioLibrary.suiteName) {
+        return ScenarioLibrary.suite.map { with([$0], isOptional: true) }
+      }
       guard WrittenName.matches(written, "all") else {
         let name = ScenarioLibrary.canonicalName(written) ?? written.trimmingSpace
         return [with([name], isOptional: isOptional)]

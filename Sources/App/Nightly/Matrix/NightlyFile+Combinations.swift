@@ -136,7 +136,8 @@ extension NightlyFile {
     case MatrixValue.scenario:
       if ScenarioLibrary.canonicalName(text) != nil { return text }
       guard hasSlash || text.contains(byte: ".") || Paths.isFile(full) else {
-        let hint = NearestName.suggestion(for: text, among: ScenarioLibrary.names)
+        let hint = NearestName.suggestion(
+          for: text, among: ScenarioLibrary.names + [ScenarioLibrary.suiteName])
         throw failure(
           at: line, "unknown scenario \"\(text)\"\(hint); stoat scenarios lists the library")
       }

@@ -7,7 +7,7 @@ extension NightlyFile {
     # Paths are relative to this file.
 
     # Start no new runs, and wait for no host, after this duration (default: no limit).
-    budget: 1h
+    budget: 2h
 
     # The number of fresh seeds per cell, or fixed seeds such as 1..3 or [1, 5].
     # Default: as many as fit into the budget, or 1 if there is no budget.
@@ -19,15 +19,16 @@ extension NightlyFile {
     # Options of stoat compare that all cells share, without their dashes. Each run has classic,
     # mirrored and quorum queues; RabbitMQ 4 has no mirrored ones.
     options:
-      nodes: 3
+      no-control: false                  # true skips each run's control without faults
       # hosts: hosts.yaml                # start the nodes over SSH; see stoat doctor --init-hosts
       # queue-types: quorum              # needed if only the hosts have RabbitMQ 4
 
     # Each combination of values is a cell. Any option of stoat compare can be an axis.
     matrix:
       # Names from stoat scenarios, YAML files, or all for each library scenario that can run.
-      # split-brain partitions the leader, and also tests linearizability.
-      scenario: [kill-leader, split-brain]
+      # split-brain compares the queue types. replication is a suite that aims at the rules of Raft
+      # and of mirroring; it needs RabbitMQ 3.13 or later to prove which of them it exercised.
+      scenario: [split-brain, replication]
       # rabbitmq: [3.13.7, 4.3.6]        # from stoat rabbitmq list (default: the system's)
       # resend: [true, false]            # flags take true or false
       # set: {prefetch: [1, 100]}        # workload parameters

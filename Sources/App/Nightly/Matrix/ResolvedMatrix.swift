@@ -1,3 +1,5 @@
+import Execution
+import Scenarios
 import Program
 import Environment
 package import Requests
@@ -8,19 +10,22 @@ package struct ResolvedMatrix {
   /// In the order of the file, without duplicates and without the canary.
   package let cells: [RunnableCell]
   package let canary: RunnableCell
-  /// The cells of `scenario: all` that cannot run, each with the reason.
+  /// The cells of `all` or the suite that cannot run, each with the reason.
   package let skipped: [String]
 
   package init(path: String, isDryRun: Bool = false, notices: Notices) async throws {
     let (file, combinations) = try Self.read(path)
     var builder = CellBuilder(seeds: file.seeds, isDryRun: isDryRun, notices: notices)
     var cells: [RunnableCell] = []
+    var origins: [[Cell.Setting]] = []
     var ids: Set<CellID> = []
     var runnable: Set<[Cell.Setting]> = []
     var failures: [CellFailure] = []
     for combination in combinations {
       do {
         cells += try await builder.cells(of: combination).filter { ids.insert($0.cell.id).inserted }
+        origins += repeatElement(
+          combination.settingsBesidesScenario, count: cells.count - origins.count)
         runnable.insert(combination.settingsBesidesScenario)
       } catch {
         let cause = combination.hasStrayURI ? Self.withoutPasswords(error) : CommandFailure(error)
@@ -36,7 +41,16 @@ package struct ResolvedMatrix {
       throw await failure.located(in: file, among: combinations, builder)
     }
     let labels = CellLabels.labels(of: cells.map(\.cell))
-    for place in cells.indices { cells[place].cell.label = labels[place] }
+    for place in cells.indices {
+      cells[place].cell.label = labels[place]
+      let beside = failures.filter { $0.combination.settingsBesidesScenario == origins[place] }
+      cells[place].job = {
+        [job = cells[place].job, omissions = beside.compactMap(\.omission)] seed in
+        var request = try job(seed)
+        request.settings += omissions.map(\.setting)
+        return request
+      }
+    }
     for warning in file.unmatchedAcceptances(among: cells.map(\.cell)) {
       notices.show("warning: \(warning)")
     }
@@ -72,6 +86,13 @@ package struct ResolvedMatrix {
 private struct CellFailure {
   let combination: MatrixCombination
   let cause: CommandFailure
+
+  var omission: SuiteOmission? {
+    guard let name = combination["scenario"]?.text, ScenarioLibrary.suite.contains(name) else {
+      return nil
+    }
+    return SuiteOmission(name, because: cause)
+  }
 
   func located(in file: NightlyFile, among all: [MatrixCombination], _ builder: CellBuilder) async
     -> CommandFailure

@@ -71,6 +71,9 @@ package struct RunOutcome: Hashable, Sendable {
     var answers: [Answers]
     /// Whether a host failed; `inconclusive` says how.
     var isSpoiled = false
+    /// The replication rules that it aimed at or reached, and the scenarios left out beside it.
+    var exercises: [RuleExercise] = []
+    var omissions: [String] = []
   }
 
   package var verdict: Verdict

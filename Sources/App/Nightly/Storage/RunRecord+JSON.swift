@@ -48,12 +48,15 @@ extension RunOutcome: JSONRecord {
   }
 
   static let scope = JSONCodec<Scope>.object { field in
-    _ = try field("version", { _ in 1 }, .integer(in: 1...1))
+    _ = try field(
+      "version", { $0.exercises.isEmpty && $0.omissions.isEmpty ? 1 : 2 }, .integer(in: 1...2))
     return try Scope(
       hosts: field("hosts", \.hosts, .list(.string)),
       faults: field("faults", \.faults, .list(.string)),
       answers: field("answers", \.answers, .list(answers)),
-      isSpoiled: field("spoiled", \.isSpoiled, .bool))
+      isSpoiled: field("spoiled", \.isSpoiled, .bool),
+      exercises: field("replication_rules", \.exercises, RuleExercise.listCodec, omitting: []),
+      omissions: field("left_out", \.omissions, .list(.string), omitting: []))
   }
 
   private static let answers = JSONCodec<Scope.Answers>.object { field in

@@ -85,6 +85,9 @@ struct FindingAdvice {
       case .shrink: "Shrink it to a small scenario and a bug report" + place
       case .rerun: "Run it again, and read its report"
       case .replay: "Replay it on a version with the fix before you upgrade" + place
+      case .accept where finding.sightings.last?.record.outcome?.inconclusive != nil:
+        "Its run was also inconclusive, so nights pass only with its scenario under \"exclude\" in "
+          + "the matrix. To keep running it, add this to \"accepted\" in the nightly file"
       case .accept:
         "Accept it, so that nights pass. Add this to \"accepted\" in the nightly file"
       }

@@ -1,9 +1,10 @@
+import Harness
 import Exploration
 import Judging
 
 /// The findings that one cause produced in one run. They share their next step.
 struct FindingGroup {
-  /// A loss comes first.
+  /// A loss comes first, then a broken rule of Raft.
   private(set) var findings: [TrackedFinding]
 
   var first: TrackedFinding { findings[0] }
@@ -15,7 +16,7 @@ struct FindingGroup {
     for finding in findings {
       let cause = Cause(finding)
       if let place = cause.flatMap({ places[$0] }) {
-        let position = finding.signature.isLoss ? 0 : groups[place].findings.count
+        let position = groups[place].findings.count { rank(of: $0) <= rank(of: finding) }
         groups[place].findings.insert(finding, at: position)
       } else {
         if let cause { places[cause] = groups.count }
@@ -23,6 +24,11 @@ struct FindingGroup {
       }
     }
     return groups
+  }
+
+  private static func rank(of finding: TrackedFinding) -> Int {
+    if finding.signature.isLoss { return 0 }
+    return finding.signature.guarantee == Guarantee.stateMachineSafety.rawValue ? 1 : 2
   }
 
   private struct Cause: Hashable {

@@ -31,6 +31,20 @@ extension NightComparison {
       .paragraph(.strong(answer)), .page([.columns(tables)], otherwise: [.table(table)]),
       .text(scope),
     ]
+      + coverages.map {
+        .text(
+          (versions.count > 1 ? name(of: $0) + ": " : "")
+            + $0.coverage.sentences.joined(separator: " "))
+      }
+  }
+
+  /// A table of the replication rules for each version.
+  var ruleSections: [Block] {
+    coverages.map { $0.coverage.section(titled: "Replication rules on " + name(of: $0)) }
+  }
+
+  private func name(of coverage: Coverage) -> String {
+    entries.first { $0.system == coverage.system }?.systemName ?? coverage.system
   }
 
   /// Only versions on which both types were tested can be compared.

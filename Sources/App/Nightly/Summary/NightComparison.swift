@@ -29,6 +29,13 @@ package struct NightComparison: Hashable, Sendable {
     var outage: Duration?
   }
 
+  /// The replication rules that were exercised on one version.
+  struct Coverage: Hashable, Sendable {
+    let system: String
+    let coverage: RuleCoverage
+  }
+
+  private(set) var coverages: [Coverage] = []
   private(set) var entries: [Entry] = []
   /// Nil stands for the controller's own machine.
   private(set) var hosts: [String?] = []
@@ -44,6 +51,11 @@ package struct NightComparison: Hashable, Sendable {
     for outcome in outcomes {
       for figures in outcome.figures { add(figures, of: outcome) }
     }
+    coverages = outcomes.grouped(by: \.system).map { same in
+      let own = same.compactMap(\.scope)
+      let coverage = RuleCoverage(own.flatMap(\.exercises), omissions: own.flatMap(\.omissions))
+      return Coverage(system: same[0].system, coverage: coverage)
+    }.filter { !$0.coverage.sentences.isEmpty }
     let scopes = outcomes.compactMap(\.scope)
     hosts = scopes.flatMap { $0.hosts.isEmpty ? [nil] : $0.hosts.map(Optional.some) }.uniqued()
     faults = scopes.flatMap(\.faults).uniqued()

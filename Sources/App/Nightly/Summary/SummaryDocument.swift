@@ -27,6 +27,7 @@ private enum SummaryDocument {
       "warnings": .texts(summary.warnings + [summary.rulesWarning].compactMap(\.self)),
       "unused_acceptances": .array(summary.unusedAcceptances.map { .string($0.reason) }),
       "comparison": ["version": 1, "items": .array(summary.comparison.entries.map(entry))],
+      "replication": .array(summary.comparison.coverages.map(coverage)),
       "findings": .array(summary.findings.map { finding($0) }),
       "cells": .array(summary.cells.map { cell($0) }),
       "runs": .array(night.countedRuns.map { run($0, of: night.plan.id) }),
@@ -44,6 +45,13 @@ private enum SummaryDocument {
       "duplicated": .count(entry.duplicated),
       "linearizable": .optionalText(entry.linearizability?.rawValue),
       "longest_outage_ns": entry.outage.map { .nanoseconds($0) } ?? .null,
+    ]
+  }
+
+  private static func coverage(_ entry: NightComparison.Coverage) -> JSONValue {
+    [
+      "system": .string(entry.system), "rules": RuleExercise.listCodec.write(entry.coverage.rules),
+      "left_out": .texts(entry.coverage.omissions),
     ]
   }
 

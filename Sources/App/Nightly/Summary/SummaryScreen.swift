@@ -27,12 +27,14 @@ struct SummaryScreen {
       let document = document(showing: shown)
       let text = store == nil ? document.markdown : document.text(.unwrapped)
       // A table of many versions must not displace the first finding.
-      if shown <= 1 || text.count(where: \.isNewline) < Self.height { return text }
+      if shown <= 1 || text.count(where: \.isNewline) < Self.height {
+        return store == nil ? self.document(showing: shown, listsRules: true).markdown : text
+      }
       shown -= 1
     }
   }
 
-  private func document(showing shown: Int) -> Document {
+  private func document(showing shown: Int, listsRules: Bool = false) -> Document {
     let night = summary.night
     let shard = night.status.shard.map { ", shard \($0)" } ?? ""
     let rules = summary.rulesWarning == nil ? "" : " under earlier rules"
@@ -56,7 +58,7 @@ struct SummaryScreen {
       ] + summary.comparison.blocks + [
         .text(facts.joined(separator: ", ") + "."), .list(texts: summary.setbacks),
       ],
-      body: body + footer)
+      body: body + (listsRules ? summary.comparison.ruleSections : []) + footer)
   }
 
   private func section(_ title: String, _ groups: [FindingGroup], showing shown: Int) -> Block {

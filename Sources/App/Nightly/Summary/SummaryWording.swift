@@ -78,12 +78,7 @@ extension NightSummary {
   /// A warning if the rules of some verdicts have been corrected since; nil if all are today's.
   var rulesWarning: String? {
     let outcomes = night.records.filter { $0.run.purpose != .canary }.compactMap(\.outcome)
-    // Rules 5 changed only what a finding is attributed to.
-    guard
-      outcomes.contains(where: {
-        $0.rules ?? .possibility < ($0.findings.isEmpty ? .effects : .current)
-      })
-    else { return nil }
+    guard outcomes.contains(where: { $0.rules ?? .possibility < .current }) else { return nil }
     return "Runs of this night were checked under rules that have since been corrected, so a pass "
       + "may be wrong. Run stoat verify on the night to see which verdicts change."
   }

@@ -22,6 +22,7 @@ extension PlanOptions {
     plan.needsEveryFault = false
     plan.cluster.configuration.netTick = nil
     plan.deadlines = unscaledDeadlines
+    for place in plan.queues.indices { plan.queues[place].waived = [] }
     let timeouts = plan.consumerTimeouts
     for (place, queue) in plan.queues.enumerated() where timeouts[queue.id] != nil {
       plan.queues[place].claimed.removeAll { $0 == .exclusiveHold }

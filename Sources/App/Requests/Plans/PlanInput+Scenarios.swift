@@ -1,3 +1,4 @@
+import Operations
 import Harness
 import Planning
 import Program
@@ -7,6 +8,37 @@ import Scenarios
 extension PlanInput {
   /// The scenarios that `--scenario` lists; nil stands for the default scenario.
   package func scenarioNames() throws -> [String?] {
+    try writtenNames().flatMap { name -> [String?] in
+      name.map(ScenarioFile.isSuite) == true ? try suiteNames : [name]
+    }
+  }
+
+  /// Whether one of the scenarios belongs to the replication suite.
+  package var usesSuite: Bool {
+    get throws { try scenarioNames().contains { ScenarioLibrary.suite.contains($0 ?? "") } }
+  }
+
+  /// The scenarios that only the suite selects. They are left out where they cannot run.
+  package var suiteNames: [String] {
+    get throws {
+      let written = try writtenNames().compactMap(\.self)
+      guard written.contains(where: ScenarioFile.isSuite) else { return [] }
+      return ScenarioLibrary.suite.filter { !written.contains($0) }
+    }
+  }
+
+  /// A scenario that aims at rules runs only the queue types that have them.
+  static func narrow(_ kinds: [QueueKind], to scenario: Scenario) throws -> [QueueKind] {
+    let needed = scenario.exercises.map(\.queueType).uniqued()
+    if needed.isEmpty { return kinds }
+    guard kinds.contains(where: needed.contains) else {
+      throw CommandFailure.usage(
+        "the scenario needs \(needed.map(\.displayName).alternatives) queues")
+    }
+    return kinds.filter(needed.contains)
+  }
+
+  private func writtenNames() throws -> [String?] {
     // A file's name may have a comma.
     guard let text = schedule, text.contains(byte: ","), !Paths.isFile(text) else {
       return [schedule]

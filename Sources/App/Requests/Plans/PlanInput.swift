@@ -49,10 +49,9 @@ package struct PlanInput: Sendable {
     let chosen = try chosenKinds
     var configuration = try brokerConfiguration.choice(scenario: schedule)
     let scenario = try ScenarioFile.find(schedule ?? usual.name)
-    let kinds =
-      chosen
-      ?? ScenarioFile.defaultKinds(
-        of: scenario, available: capabilities.queueTypes, optIn: optIn)
+    let defaults = ScenarioFile.defaultKinds(
+      of: scenario, available: capabilities.queueTypes, optIn: optIn)
+    let kinds = try Self.narrow(chosen ?? defaults, to: scenario)
     var options = try ScenarioFile.options(of: scenario, aimedAtOneOf: kinds)
     options.seed = seed
     options.kinds = kinds

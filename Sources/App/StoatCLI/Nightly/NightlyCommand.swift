@@ -157,7 +157,7 @@ struct NightlyCommand: AsyncParsableCommand {
     let choice = try NightChoice(request, shard: part, planner: planner, store: target, now: now)
     if !quiet, !matrix.skipped.isEmpty {
       Terminal.complain(
-        "scenario: all leaves out cells that cannot run (\(matrix.skipped.count)); --dry-run "
+        "the night leaves out cells that cannot run (\(matrix.skipped.count)); --dry-run "
           + "lists them")
     }
     let console = self.console

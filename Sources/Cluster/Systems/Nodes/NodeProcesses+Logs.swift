@@ -41,7 +41,8 @@ extension NodeProcesses {
     while offset < end,
       let bytes = try? await program.host.read(program.log, from: offset, limit: Self.piece)
     {
-      if bytes.isEmpty {
+      // A node that keeps crashing can write faster than this reads.
+      if bytes.isEmpty || offset >= size {
         isWhole = mark <= size
         break
       }

@@ -98,9 +98,10 @@ extension RabbitMQSystem: JointQueueInspection {
   private func answers(
     _ query: QueueQuery
   ) async -> [NodeID: Result<QueueQuery.Answer, SystemFailure>] {
+    let timeout = Self.questionTimeout + .milliseconds(min(4_000, 75 * query.names.count))
     let results = await atOnce(nodes) { [self] (node) async throws(SystemFailure) in
       let lines = try await call.lines(
-        query.expression, on: node, asking: "its queue status", timeout: Self.questionTimeout)
+        query.expression, on: node, asking: "its queue status", timeout: timeout)
       return try query.answer(lines, layout, from: call.title(of: node))
     }
     return Dictionary(zip(nodes, results)) { $1 }

@@ -69,7 +69,7 @@ extension RabbitMQSystem {
     for file in configuration.files(of: node) {
       try await host.write(file.text, to: "\(config)/\(file.name)", mode: 0o600)
     }
-    for module in [NodeModule.failpoint, .state] + (options.tracesReplicas ? [.trace] : []) {
+    for module in [NodeModule.failpoint, .state] + (options.tracesReplicas ? [.trace, .raft] : []) {
       try await host.write(module.source, to: "\(config)/\(module.fileName)", mode: 0o600)
     }
     if options.fakesClocks { try await setClock(of: node, to: ClockSkew()) }

@@ -23,6 +23,14 @@ extension RabbitMQSystem: ReplicaInspection {
     }
   }
 
+  package func checkpoint(_ queues: [QueuePlan], on node: NodeID) async throws(SystemFailure) -> Int
+  {
+    let lines = try await call.lines(
+      "\(NodeModule.state.function(named: "checkpoint"))(\(Self.list(queues)))", on: node,
+      asking: "checkpoints", timeout: .seconds(60))
+    return lines.first.flatMap { Int($0) } ?? 0
+  }
+
   package func copyStates(of queues: [QueuePlan], on node: NodeID) async throws(SystemFailure) {
     // A failure must not leave the copies of an earlier run.
     let expression =

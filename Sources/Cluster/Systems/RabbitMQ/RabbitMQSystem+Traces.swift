@@ -9,7 +9,8 @@ extension RabbitMQSystem: ReplicaTracing {
   /// inherit the variable.
   static let traceEnvironment = [
     "ERL_AFLAGS":
-      "-eval 'os:unsetenv(\"ERL_AFLAGS\"), \(NodeModule.trace.loading), stoat_trace:start()'"
+      "-eval 'os:unsetenv(\"ERL_AFLAGS\"), \(NodeModule.raft.loading), "
+      + "\(NodeModule.trace.loading), stoat_trace:start()'"
   ]
 
   private static let traceTimeout = Duration.seconds(30)

@@ -74,7 +74,7 @@ public struct Criteria: Hashable, Sendable {
   package var storage: [ReplicaStorage]?
   /// The resource alarms that the nodes logged.
   package var alarms = AlarmLog()
-  package var rules = RulesVersion.current
+  package var rules = Rules()
 
   /// Criteria.
   public init(
@@ -173,8 +173,14 @@ public struct Witness: Hashable, Sendable {
   }
   /// How a liveness guarantee was violated; nil for other guarantees.
   package var symptom: LivenessSymptom?
+  /// What the traces show to have failed.
+  package var raftFailure: RaftFailure?
   /// Whether the first operation is the violation, and the message only an example. Not stored.
   package var isAboutOperation = false
+  /// Whether no failure that the queue type need not survive reached it. Not stored.
+  package var isOutsideFailures = false
+  /// The other guarantees that forbid the same. Not stored.
+  package var restates: [Guarantee] = []
 
   /// A witness.
   public init(

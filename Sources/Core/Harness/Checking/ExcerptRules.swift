@@ -106,6 +106,9 @@ package struct ExcerptRules: Hashable, Sendable {
     self.dropsIdleConsumers = dropsIdleConsumers
   }
 
+  static let ofLinearizability = ExcerptRules(
+    .unfinished, doubts: .all, keeps: [.consumes, .faults, .disturbances, .unseenSettlements])
+
   package static let ofStreams = ExcerptRules(
     .none, reducing: .nothing("a stream is checked against the final read of its whole log"),
     keeps: .faults)

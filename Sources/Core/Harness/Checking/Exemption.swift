@@ -94,8 +94,8 @@ extension [ExemptionCount] {
 
 extension Finding {
   /// The finding with these exemptions. One without evidence turns `held` into `unknown`.
-  package func exempting(_ counts: [ExemptionCount], under rules: RulesVersion) -> Finding {
-    guard rules >= .evidence else { return self }
+  package func exempting(_ counts: [ExemptionCount], under rules: Rules) -> Finding {
+    guard rules.exemptionsNeedEvidence else { return self }
     var finding = self
     finding.exemptions += counts.filter { $0.count > 0 }
     let open = finding.exemptions.filter { !$0.hasEvidence }.map(\.text)
@@ -104,23 +104,4 @@ extension Finding {
     }
     return finding
   }
-}
-
-/// The version of the rules by which a run is judged. Only `stoat verify` uses an earlier one, to
-/// recompute what a release recorded.
-package enum RulesVersion: Int, Comparable, Sendable {
-  /// An exemption applies wherever it could explain a violation.
-  case possibility = 1
-  /// An exemption needs evidence, and is bounded by its cause.
-  case evidence = 2
-  /// Every confirmed message is accounted for, however late its confirm was.
-  case account = 3
-  /// A fault excuses only what its effects can cause, in the queues and at the times they reach.
-  case effects = 4
-  /// Each message that a mirrored queue loses needs a documented cause while it was in the queue.
-  case causes = 5
-
-  package static let current = causes
-
-  package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
 }

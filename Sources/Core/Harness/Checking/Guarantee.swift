@@ -190,15 +190,15 @@ extension GuaranteeFacts {
 
   fileprivate static let linearizableFIFO = GuaranteeFacts(
     promise: "the queue is linearizable as a FIFO queue",
-    needs: "clients that poll with `basic.get`",
+    needs: "consumers, and no dead-lettering",
     violation: "The history is not linearizable as a FIFO queue.",
-    evidence: .any, excerpt: ExcerptRules(.unfinished, doubts: .all, keeps: .consumes))
+    evidence: .any, excerpt: .ofLinearizability)
 
   fileprivate static let linearizableBag = GuaranteeFacts(
     promise: "the queue is linearizable as an unordered queue",
-    needs: "clients that poll with `basic.get`",
+    needs: "consumers, and no dead-lettering",
     violation: "The history is not linearizable, even if message order is ignored.",
-    evidence: .any, excerpt: ExcerptRules(.unfinished, doubts: .all, keeps: .consumes))
+    evidence: .any, excerpt: .ofLinearizability)
 
   fileprivate static let feasibleChains = GuaranteeFacts(
     promise: "a message is redelivered only after it was requeued",
@@ -243,10 +243,10 @@ extension GuaranteeFacts {
       keeps: .proofs))
 
   fileprivate static let stateMachineSafety = GuaranteeFacts(
-    promise: "the replicas of a quorum queue apply the same commands and reach the same state",
+    promise: "the replicas of a quorum queue keep Raft's rules and reach the same state",
     needs: "`--trace`",
     violation:
-      "The replicas diverged: they applied different commands or reached different states.",
+      "The replicas diverged, or broke a rule of Raft that keeps them from diverging.",
     excerpt: ExcerptRules(
       .none, reducing: .nothing("its evidence is in the traces, not in the history"),
       keeps: .faults))

@@ -79,6 +79,8 @@ package enum Fault: Hashable, Sendable {
   case crash(ErlangProcess, FaultTarget)
   /// Wait until a process of the target calls a function, and act on it or on its node.
   case atCall(FailpointAction, FaultTarget, ErlangFunction, FaultOptions)
+  /// Make the target's replicas of quorum queues write a checkpoint.
+  case checkpoint(FaultTarget)
 
   /// The name in plans, histories and reports.
   package var name: String { kind.rawValue }
@@ -149,6 +151,7 @@ package enum Fault: Hashable, Sendable {
     case .program(.kill, let number, _): (.killProgram, nil, .program(number))
     case .program(.stop, let number, _): (.stopProgram, nil, .program(number))
     case .program(.pause, let number, _): (.pauseProgram, nil, .program(number))
+    case .checkpoint(let target): (.checkpoint, target, nil)
     case .crash(let process, let target): (process.fault, target, nil)
     case .atCall(let action, let target, let function, _):
       (action.fault, target, .function(function))

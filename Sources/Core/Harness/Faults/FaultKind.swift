@@ -117,6 +117,8 @@ package enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case crashAtCall = "crash-at-call"
   /// A node is killed when one of its processes calls a function.
   case killAtCall = "kill-at-call"
+  /// The replicas of quorum queues write a checkpoint.
+  case checkpoint
 }
 
 extension FaultKind {
@@ -177,6 +179,7 @@ extension FaultKind {
     case .crashAtCall:
       .atCall(.crash, tries: .processCrashes).with(.killsErlangProcess, .stopsReplicas)
     case .killAtCall: .atCall(.kill, endedBy: .start, tries: .kills).with(.killsProcess)
+    case .checkpoint: .checkpoint
     }
   }
 
@@ -237,8 +240,7 @@ extension FaultKind {
     case .enableFeatureFlags:
       "Enables the stable feature flags for good; needs an `upgrade` in the scenario"
     case .killForever:
-      "Kills the target for the rest of the run; a majority must survive, or the plan or "
-        + "step fails"
+      "Kills the target for the rest of the run; a majority must survive, or the plan or step fails"
     case .resetLinks:
       "Resets the target's connections to other nodes; with `peers: targets`, only those between "
         + "the targets"
@@ -261,6 +263,7 @@ extension FaultKind {
     case .holdAtCall: "Suspends a caller of `function` for `hold-for`; more during `repeat-for`"
     case .crashAtCall: "Kills the first process that calls `function` within `timeout`"
     case .killAtCall: "Suspends the first caller of `function`, and sends SIGKILL to its node"
+    case .checkpoint: "Makes quorum queues prepare a snapshot, and rolls the log over; RabbitMQ 4"
     }
   }
 }
@@ -356,6 +359,8 @@ extension FaultForm {
   fileprivate static let enableFeatureFlags: Self =
     .whole(.enableFeatureFlags, tries: .operatorActions)
     .with(.administrative, .irreversible)
+  fileprivate static let checkpoint: Self = .aimed(queues: [.quorum]) { .checkpoint($0) }
+    .with(.needsRabbitMQ, .administrative)
   fileprivate static let killForever: Self =
     .aimed(.part, nodes: 2, tries: .kills) { .killForever($0) }
     .with(.killsProcess, .resemblesPartition, .permanent, .destroysData, .irreversible)

@@ -70,11 +70,16 @@ extension FaultKind {
     endedBy != .heal && !tries(anyOf: .partitions, .lostClients) && !staysInsideNode
   }
   /// Whether it kills or suspends single processes of a node that keeps running.
-  package var staysInsideNode: Bool { has(.killsErlangProcess) || self == .holdAtCall }
+  package var staysInsideNode: Bool {
+    has(.killsErlangProcess) || self == .holdAtCall || self == .checkpoint
+  }
   /// Whether it does that, and cannot kill the process of a classic or mirrored queue.
   package var sparesClassicProcesses: Bool { staysInsideNode && self != .crashAtCall }
   /// Whether the target's queue processes may end without a graceful shutdown of the node.
   package var mayStopQueues: Bool { killsProcess || damagesDisk || has(.stopsReplicas) }
+
+  /// Whether injecting it waits for no node, unlike a boot or a command to the broker.
+  package var actsAtOnce: Bool { mayDisconnectPeers || isCrash || self == .resume }
 
   // MARK: Data
 

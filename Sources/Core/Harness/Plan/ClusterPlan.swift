@@ -54,6 +54,8 @@ public struct QueuePlan: Hashable, Sendable {
   public var required: [Guarantee]
   /// What it claims besides: a violation counts, a run that did not test it is none the worse.
   public var claimed: [Guarantee]
+  /// What the user waived of the claims that plans do not list; see `impliedClaims`.
+  package var waived: [Guarantee] = []
   /// The keys of its policy, except those that `mirroring` holds.
   package var policy = QueueSettings()
   /// The keys of its operator policy.

@@ -38,14 +38,17 @@ public struct Requirements: Hashable, Sendable {
       required: [.atLeastOnce, .integrity, .confirmProtocol, .eventualDrain], claimed: claimed)
   }
 
-  /// The linearizability that a polled queue claims.
-  ///
-  /// Without faults every queue type is a FIFO queue. Under faults only a quorum queue claims
-  /// anything, and not the order: a fault requeues messages, and RabbitMQ does not promise where.
+  /// The linearizability that the plan of a polled queue lists; `impliedClaims` adds the rest.
   package static func linearizability(of kind: QueueKind, isFaulted: Bool) -> [Guarantee] {
     guard isFaulted else { return [.linearizableFIFO, .linearizableBag] }
     return kind == .quorum ? [.linearizableBag] : []
   }
+
+  /// What a queue with the default requirements claims wherever no failure reached it.
+  fileprivate static let implied: [Guarantee] = [
+    .flaggedRedelivery, .noResurrection, .channelOrder, .exclusiveHold, .prefetch, .linearizableBag,
+    .linearizableFIFO,
+  ]
 
   /// Whether a violation of it counts.
   public func concern(_ guarantee: Guarantee) -> Bool {
@@ -64,6 +67,15 @@ public struct Requirements: Hashable, Sendable {
 }
 
 extension QueuePlan {
+  /// What it claims wherever no failure reached it, besides what the plan lists. A workload that
+  /// replaces the default requirements implies nothing.
+  package var impliedClaims: [Guarantee] {
+    guard !kind.isLog, requirements.concern(.deliveryProtocol) else { return [] }
+    // An unordered queue is the weaker claim, so its waiver covers both.
+    let waived = waived + (waived.contains(.linearizableBag) ? [.linearizableFIFO] : [])
+    return Requirements.implied.filter { !requirements.concern($0) && !waived.contains($0) }
+  }
+
   /// Claims no longer what its kind claims only as long as nothing fails.
   package mutating func dropClaimsOfCalm() {
     let (always, calm) = (claimsOfType(isFaulted: true), claimsOfType(isFaulted: false))
@@ -113,6 +125,10 @@ extension [QueuePlan] {
       let isTarget = targets.contains(self[place].id)
       if isTarget, change.isRequired, change.guarantee.isAboutPublishes { continue }
       self[place].requirements.set(change.guarantee, isRequired: change.isRequired)
+      self[place].waived.removeAll { $0 == change.guarantee }
+      if !change.isRequired, Requirements.implied.contains(change.guarantee) {
+        self[place].waived.append(change.guarantee)
+      }
     }
   }
 }

@@ -32,6 +32,7 @@ extension TestPlan: JSONRecord {
     (plan.loadExtension, plan.tail) = (loadExtension, tail)
     (plan.traffic, plan.simulator, plan.groups) = (traffic, simulator, groups)
     plan.needsEveryFault = try field("needs_every_fault", \.needsEveryFault, .bool, omitting: false)
+    plan.exercises = try field("exercises", \.exercises, .list(.choice), omitting: [])
     plan.application = try field("application", \.application, .optional(.record), omitting: nil)
     let stored = try field(RunExtensions.key, \.extensions, .record, omitting: RunExtensions())
     if stored != plan.usedExtensions { plan.storedExtensions = stored }
@@ -85,6 +86,7 @@ extension QueuePlan {
         options: field("options", \.options, QueueOptions.codec(.optional(.queue(in: 0...last)))),
         required: field("required", \.required, .list(declared.guarantee)),
         claimed: field("claimed", \.claimed, .list(declared.guarantee), omitting: []))
+      queue.waived = try field("waived", \.waived, .list(declared.guarantee), omitting: [])
       queue.policy = try field("policy", \.policy, .record, omitting: [:])
       queue.operatorPolicy = try field("operator_policy", \.operatorPolicy, .record, omitting: [:])
       return queue

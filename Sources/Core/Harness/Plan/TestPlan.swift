@@ -42,6 +42,8 @@ public struct TestPlan: Hashable, Sendable {
   /// Whether the run is inconclusive if an optional fault does not happen, as in the reproduction
   /// of a known bug.
   package var needsEveryFault = false
+  /// The rules whose situations the steps aim to reach.
+  package var exercises: [ReplicationRule] = []
   /// The longest that operations and phases may take.
   public var deadlines: Deadlines
   /// What has to be met before a guarantee counts as held.

@@ -6,7 +6,7 @@
 /// It is something that the nemesis did, so that others leave it out. It names what the original
 /// has and the copy has not, so that nobody is accused for want of it, and the processes whose
 /// drains are proofs that the queue was empty. A mark with the gap `:no-drops` or
-/// `:no-side-queues` has `:version 2`.
+/// `:no-side-queues` has `:version 2`, and one with `:no-evidence` has `:version 3`.
 struct ExportMark: Hashable {
   private static let function = "stoat-export"
 
@@ -46,7 +46,8 @@ struct ExportMark: Hashable {
   func operation(at time: Int64?) -> JepsenOperation {
     let missing = ImportedKnowledge.Gap.allCases.filter(gaps.contains).map { ":\($0.rawValue)" }
     let numbers = provers.sorted().map(String.init)
-    let version = gaps.isDisjoint(with: [.drops, .sideQueues]) ? "" : ", :version 2"
+    var version = gaps.isDisjoint(with: [.drops, .sideQueues]) ? "" : ", :version 2"
+    if gaps.contains(.evidence) { version = ", :version 3" }
     return JepsenOperation(
       index: -1, time: time, process: .nemesis, type: .info, function: .other, name: Self.function,
       value: .text(

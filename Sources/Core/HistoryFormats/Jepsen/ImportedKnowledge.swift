@@ -30,6 +30,8 @@ package struct ImportedKnowledge: Hashable, Sendable {
     case drops = "no-drops"
     /// The messages of the queues that were churned or bound with this queue's settings.
     case sideQueues = "no-side-queues"
+    /// What the verdict on the queue depended on, such as traces or requeues.
+    case evidence = "no-evidence"
   }
 
   /// What is left out.

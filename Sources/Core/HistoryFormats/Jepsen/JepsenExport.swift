@@ -38,12 +38,15 @@ package struct JepsenExport: Sendable {
   private var confirms = JepsenConfirms()
 
   /// An export of one queue. `mayDrop` says that confirmed messages may be missing from it.
-  package init(queue: QueueID, of header: HistoryHeader, mayDrop: Bool = false) {
+  package init(
+    queue: QueueID, of header: HistoryHeader, mayDrop: Bool = false, lacksEvidence: Bool = false
+  ) {
     self.queue = queue
     publishers = header.clients.filter { $0.role == .publisher && $0.queue == queue }.map(\.id)
     knowledge = ImportedKnowledge(header)
     gaps = knowledge?.gaps ?? [.phases]
     if mayDrop { gaps.insert(.drops) }
+    if lacksEvidence { gaps.insert(.evidence) }
     if header.queues.contains(where: {
       $0.id == queue && ($0.isChurnTemplate || $0.isRoutingTemplate)
     }) {

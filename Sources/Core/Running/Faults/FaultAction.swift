@@ -84,6 +84,7 @@ extension ActiveStep {
       InterruptProgram(step: self, fault: fault, number: number)
     case .crash(let process, _): CrashProcess(step: self, process: process)
     case .atCall: ActAtCall(step: self)
+    case .checkpoint: Checkpoint(step: self)
     }
   }
 }

@@ -28,9 +28,12 @@ struct FaultInjector: Sendable {
       if let milestones = MilestoneRecorder(schedule, for: self) {
         group.addTask { await milestones.run(from: start, clock: clock, report: cluster.report) }
       }
+      let order = StepOrder(schedule)
       for step in schedule.steps {
+        let earlier = order.predecessors(of: step)
         group.addTask {
-          await StepRunner(step, by: self).run(from: start, mayBeSkipped: mayBeSkipped)
+          var runner = StepRunner(step, by: self)
+          await runner.run(from: start, after: earlier, mayBeSkipped: mayBeSkipped)
         }
       }
       if let repair { group.addTask { await repair.begin(after: start) } }

@@ -53,6 +53,10 @@ struct RequiredTarget {
     let deadline = cluster.clock.now() + cluster.patience
     while true {
       if let leader = await state(of: kind)?.leader { return leader }
+      // There may be no leader until a later step ends a fault, so that step must not wait.
+      if case let state = step.state.current, state.begun.contains(where: \.isInForce) {
+        step.state.update { $0[step.id]?.note(lateness: state.lateness) }
+      }
       if cluster.clock.now() >= deadline || Task.isCancelled { return nil }
       try? await cluster.clock.sleep(for: FaultedCluster.pollInterval)
     }

@@ -32,7 +32,8 @@ final class ScheduleRepair: Sendable {
 
   /// Repairs while steps may still be running: a boot or a membership change may wait for it.
   func begin(after start: Instant) async {
-    try? await cluster.clock.sleep(until: start + schedule.latestStart + Self.delay)
+    try? await state.sleep(
+      untilPlanned: start + schedule.latestStart + Self.delay, on: cluster.clock)
     await repair(isFinal: false)
   }
 

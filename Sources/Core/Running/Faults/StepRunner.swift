@@ -16,8 +16,15 @@ struct StepRunner: Sendable {
     case cancelled
   }
 
+  /// A step that is less late than this delays no other.
+  private static let tolerance = Duration.milliseconds(50)
+
   private let step: FaultStep
   private let injector: FaultInjector
+  /// When it is due; nil until its trigger has fired.
+  private var due: Instant?
+  /// By how much earlier steps have delayed it.
+  private var inherited = Duration.zero
 
   private var cluster: FaultedCluster { injector.cluster }
   private var state: FaultState { injector.state }
@@ -29,8 +36,10 @@ struct StepRunner: Sendable {
   }
 
   /// `start` is the beginning of the load. `mayBeSkipped` says whether any step is optional.
-  func run(from start: Instant, mayBeSkipped: Bool) async {
-    let outcome = await waitForTrigger(from: start)
+  mutating func run(from start: Instant, after earlier: [FaultID], mayBeSkipped: Bool) async {
+    // A step that does not happen delays nothing.
+    defer { state.update { [id = step.id, inherited] in $0[id]?.note(lateness: inherited) } }
+    let outcome = await waitForTrigger(from: start, after: earlier)
     if case .cancelled = outcome { return abandon() }
     if mayBeSkipped, let earlier = await skippedPrerequisite() {
       return skip(because: "step \(earlier) was skipped")
@@ -54,28 +63,42 @@ struct StepRunner: Sendable {
 
   // MARK: Waiting
 
-  private func waitForTrigger(from start: Instant) async -> TriggerOutcome {
+  private mutating func waitForTrigger(from start: Instant, after earlier: [FaultID]) async
+    -> TriggerOutcome
+  {
     do {
+      let planned: Instant
       switch step.trigger {
-      case .at(let time):
-        try await clock.sleep(until: start + time)
+      case .at(let time): planned = start + time
       case .on(let event, let delay, let bound):
         if case .time(let time)? = step.armedFrom {
           try await clock.sleep(until: start + time)
           injector.triggers?.arm(step.id)
         }
-        guard await injector.triggers?.wait(for: step.id, until: start + bound, clock) == true
-        else {
+        let hasFired = await injector.triggers?.wait(for: step.id) { [state, clock] in
+          try await state.sleep(untilPlanned: start + bound, on: clock)
+        }
+        guard hasFired == true else {
           injector.triggers?.abandon(step.id)
           if Task.isCancelled { return .cancelled }
           return .timedOut("\(event.words) did not happen within \(bound)")
         }
-        try await clock.sleep(for: delay)
+        planned = clock.now() + delay
       }
-      return .fired
+      try await clock.sleep(until: planned)
+      inherited = await state.lateness(of: earlier)
+      if inherited > .zero { try await clock.sleep(until: planned + inherited) }
+      due = planned + inherited
+      return Task.isCancelled ? .cancelled : .fired
     } catch {
       return .cancelled
     }
+  }
+
+  /// Lets the following steps count their distance from now.
+  private func noteLateness() {
+    let own = due.map { clock.now() - $0 } ?? .zero
+    state.update { $0[step.id]?.note(lateness: inherited + (own > Self.tolerance ? own : .zero)) }
   }
 
   /// The first step that this one refers to and that was skipped. It waits until each is decided,
@@ -100,6 +123,7 @@ struct StepRunner: Sendable {
     let nodes = await RequiredTarget(of: active(), triggers: injector.triggers).resolve()
     state.update { $0[step.id]?.resolve(to: nodes) }
     if nodes.isEmpty, let target = step.fault.target {
+      noteLateness()
       return fail(on: nodes, because: "the target (\(target.words)) could not be resolved")
     }
     if let gone = nodes.first(where: { cluster.lost.contains($0) }) {
@@ -107,6 +131,7 @@ struct StepRunner: Sendable {
     }
     var active = active()
     if let trap = CallTrap(step.fault, step: step.id) {
+      noteLateness()
       do throws(SystemFailure) {
         active.sprungTrap = try await SprungTrap(trap, on: nodes[0], in: cluster)
       } catch {
@@ -124,6 +149,7 @@ struct StepRunner: Sendable {
       var claimed = active(isOptionalOrRepair: true)
       claimed.cluster.queues = choice.queues
       if let trap = CallTrap(step.fault, step: step.id) {
+        noteLateness()
         claimed.sprungTrap = try await spring(trap, on: choice.targets[0])
       }
       let isClaimed =
@@ -161,9 +187,11 @@ struct StepRunner: Sendable {
 
   private func inject(_ active: ActiveStep, on nodes: [NodeID], detail: String = "") async {
     record(.began, on: nodes, detail)
+    if !step.fault.kind.actsAtOnce { noteLateness() }
     do {
       let verify = try await active.action.inject(on: nodes)
       state.update { $0[step.id]?.finishInjection() }
+      noteLateness()
       let result = await verify()
       conclude(result.isVerified ? .proved : .unproved, on: nodes, result.detail, result.evidence)
     } catch {

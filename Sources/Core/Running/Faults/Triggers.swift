@@ -61,7 +61,9 @@ package final class Triggers: Sendable {
   }
 
   /// Waits for the trigger of a step; false if it does not come in time.
-  func wait(for step: FaultID, until deadline: Instant, _ clock: any RunClock) async -> Bool {
+  func wait(for step: FaultID, until timeout: @escaping @Sendable () async throws -> Void) async
+    -> Bool
+  {
     guard let stream = streams[step] else { return false }
     return await withTaskGroup(of: Bool.self) { group in
       group.addTask {
@@ -69,7 +71,7 @@ package final class Triggers: Sendable {
         return !Task.isCancelled
       }
       group.addTask {
-        try? await clock.sleep(until: deadline)
+        try? await timeout()
         return false
       }
       defer { group.cancelAll() }

@@ -3,6 +3,20 @@ extension ScenarioLibrary {
   /// on the version.
   static let bugReproductions = quorumQueueBugs + mirroredQueueBugs + clusteringBugs
 
+  static let lostDeliveries = """
+    name: lost-deliveries
+    summary: Reset the link between the leader and a node that has consumers but no replica.
+    group-size: 1
+    queues: 2
+    workload: {name: queue, set: {publish-interval: 100ms, prefetch: 2, hold: 5ms}}
+    require: [quorum:progress, quorum:no-orphans]
+    deadlines: {drain: 25s}
+    steps:
+      - {at: 5s, fault: cut-link, target: [n1, n3]}
+      - {after: 2s, fault: reset-links, target: [n1, n3], peers: targets}
+      - {after: 500ms, fault: heal}
+    """
+
   private static let quorumQueueBugs = [
     """
     name: uncommitted-tail

@@ -26,7 +26,7 @@ extension ScenarioLibrary {
     """
     name: split-brain
     summary: Isolate the leader, heal, kill and restart it, with pushed and polled queues.
-    # The faults of losing. Polled queues are checked for linearizability. Publishers outpace
+    # The faults of losing, with consumers that subscribe and others that poll. Publishers outpace
     # consumers, so the isolated master has a backlog to lose. The load is long enough to test the
     # 60 s outage limit, and continues until the restarted node confirms publishes.
     partition-handling: ignore

@@ -122,7 +122,7 @@ import Testing
     #expect(Self.words(result).contains("invalid (quorum: 1 confirmed message lost)"))
   }
 
-  @Test(arguments: [(0, 3), (2, 4)])
+  @Test(arguments: [(0, 2), (2, 3)])
   func violationsThatRestateAnotherAreOne(processedTwice: Int, expected: Int) {
     var queue = SampleResult.quorum
     let violated: [Guarantee] = [

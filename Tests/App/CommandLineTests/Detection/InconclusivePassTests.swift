@@ -139,17 +139,26 @@ import Testing
     let old = try await scratch.expectRun("report \(Self.fixtures)rules-3.tar.gz", exits: 0)
     #expect(old.contains(Self.corrected))
     let new = try await scratch.expectRun("report \(Self.fixtures)rules-4/run.tar.gz", exits: 0)
-    #expect(!new.contains(Self.corrected) && new.contains("undecided routed copies"))
+    #expect(new.contains(Self.corrected) && new.contains("undecided routed copies"))
+    let current = try await scratch.expectRun("report \(Self.fixtures)rules-6.tar.gz", exits: 0)
+    #expect(!current.contains(Self.corrected))
     let check = try await scratch.expectRun("verify \(Self.fixtures)rules-4/run.tar.gz", exits: 0)
     #expect(check.hasSuffix("verified"))
   }
 
-  @Test(arguments: [("8cb222e7", true), ("rules-4", false)])
-  func onlyANightUnderEarlierRulesHasAWarning(fixture: String, isOld: Bool) async throws {
+  @Test(arguments: ["8cb222e7", "rules-4"])
+  func aNightUnderEarlierRulesHasAWarning(fixture: String) async throws {
     try await scratch.unpack(fixture + "/nightly.tar.gz")
     let text = try await scratch.expectRun("nightly --store store --rebuild", exits: 0)
     let dashboard = try Paths.text(of: scratch.file("store/index.html"))
-    #expect(text.contains(Self.corrected) == isOld)
-    #expect(dashboard.contains(Self.corrected) == isOld)
+    #expect(text.contains(Self.corrected) && dashboard.contains(Self.corrected))
+  }
+
+  @Test func aNightUnderCurrentRulesHasNoWarning() async throws {
+    let options = "system: simulated, kinds: quorum, scenario: kill-leader, rate: 10"
+    try scratch.write("n.yaml", "seeds: [1]\noptions: {\(options)}")
+    let text = try await scratch.expectRun("nightly n.yaml --store store", exits: 0)
+    let dashboard = try Paths.text(of: scratch.file("store/index.html"))
+    #expect(!text.contains(Self.corrected) && !dashboard.contains(Self.corrected))
   }
 }

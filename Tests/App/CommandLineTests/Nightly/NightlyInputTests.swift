@@ -54,7 +54,8 @@ import Testing
     try scratch.write("nightly.yaml", template.output)
     let result = try await nightly("nightly.yaml --dry-run")
     #expect(template.succeeded && result.succeeded, "\(result.errors)")
-    #expect(result.output.contains("2 cells, 4 runs"), "\(result.output)")
+    #expect(
+      ["split-brain", "deposed-leader"].allSatisfy(result.output.contains), "\(result.output)")
     #expect(files == ["nightly.yaml"])
   }
 

@@ -36,7 +36,7 @@ import Testing
   @Test func itsResultsFollowFromItsHistory() throws {
     let result = try files().read()
     #expect(result.verdict == .invalid && result.runs.map(\.account.total.lost) == [10])
-    #expect(try statuses(of: files()) == [.passed, .note])
+    #expect(try statuses(of: files()) == [.passed, .note, .note])
   }
 
   /// Format 2: a script of release 0.3.0 strips a policy, and deletes an exchange.

@@ -11,7 +11,9 @@ import Testing
 struct SummaryFileTests {
   /// The second of two nights. The first `failing` cells lose messages, the next lost some only in
   /// the first night, and the last does not run.
-  private static func summary(cells count: Int, failing: Int) -> NightSummary {
+  private static func summary(cells count: Int, failing: Int, hasRules: Bool = false)
+    -> NightSummary
+  {
     let cells = (0..<count).map { sampleCell("cell-\($0)") }
     var tracker = FindingTracker()
     let earlier = sampleRecord(cells[failing], seed: 1, findings: [sampleLoss])
@@ -19,6 +21,11 @@ struct SummaryFileTests {
     var records: [RunRecord] = []
     for (index, cell) in cells.enumerated() {
       records.append(sampleRecord(cell, seed: 2, findings: index < failing ? [sampleLoss] : []))
+    }
+    if hasRules {
+      records[0].outcome?.scope = RunOutcome.Scope(
+        hosts: [], faults: [], answers: [],
+        exercises: [RuleExercise(.oneVote, queues: 1, detail: "n2 voted")])
     }
     var night = sampleNight(2, cells: cells, records: records)
     night.records.removeLast()
@@ -113,7 +120,7 @@ struct SummaryFileTests {
   @Test func theWrittenFileIsDescribedByTheSchemaAndTheReverse() throws {
     let scratch = try ScratchDirectory()
     let store = try NightStore(creating: scratch.file("store"))
-    let summary = Self.summary(cells: 3, failing: 1)
+    let summary = Self.summary(cells: 3, failing: 1, hasRules: true)
     try store.save(summary.night.plan)
     try SummaryFiles.write(summary, in: store)
     let bytes = try SmallFile.read(scratch.file("store/nights/night-2/summary.json"))

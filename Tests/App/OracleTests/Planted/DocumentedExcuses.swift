@@ -33,7 +33,7 @@ enum DocumentedExcuses {
 
   private static let harms: [(Harm, String)] = [
     (.blocking, "memory-alarm disk-alarm"),
-    (.delay, "slow-links slow-disk enable-feature-flags hold-at-call"),
+    (.delay, "slow-links slow-disk enable-feature-flags hold-at-call checkpoint"),
     (.nothing, "clock-jump clock-strobe synchronise"),
     (
       .connection, "reset-clients cut-clients crash-channel kill-program stop-program pause-program"

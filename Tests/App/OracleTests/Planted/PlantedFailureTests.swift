@@ -1,3 +1,4 @@
+import Checkers
 import Environment
 import Harness
 import Hosts
@@ -132,7 +133,7 @@ import Testing
     -> Outcome
   {
     var plan = plan
-    plan.criteria.rules = rules
+    plan.criteria.rules = Rules(rules)
     let judged = try HistoryJudge.judge(history, plan: plan)
     let identity = RunIdentity(
       name: plan.name, seed: plan.seed, systemName: "rabbitmq", systemVersion: "4.2.5",

@@ -19,6 +19,7 @@ struct LendingBroker {
     /// Whether the broker has done it.
     var isDone = false
     var answer: MessageID?
+    var isFlagged = false
     /// What the client has and has not settled, with tags.
     var holds: [(message: MessageID, tag: UInt64)] = []
     /// What the broker has lent to the session.
@@ -31,6 +32,7 @@ struct LendingBroker {
   private var events: [TimedEvent] = []
   private var now: Int64 = 0
   private var content: [MessageID] = []
+  private var requeued: Set<MessageID> = []
   /// Publishes whose clients wait no longer.
   private var late: [MessageID] = []
   /// Gets whose clients wait no longer, by the session's client.
@@ -149,6 +151,7 @@ struct LendingBroker {
     } else if !content.isEmpty {
       let message = content.removeFirst()
       clients[client].answer = message
+      clients[client].isFlagged = requeued.contains(message)
       if !clients[client].isTake { clients[client].lent.append(message) }
     }
   }
@@ -173,7 +176,7 @@ struct LendingBroker {
         .message(
           Receipt(
             session: SessionID(clients[client].session), tag: tag, message: message,
-            redelivered: draws.index(of: 2) == 0)))
+            redelivered: clients[client].isFlagged)))
     } else {
       outcome = .ok(.empty)
     }
@@ -217,6 +220,7 @@ struct LendingBroker {
   }
 
   private mutating func takeBack(_ messages: [MessageID]) {
+    requeued.formUnion(messages)
     for message in messages {
       let places = [0, content.count, draws.index(of: content.count + 1)]
       content.insert(message, at: places[draws.index(of: 3)])

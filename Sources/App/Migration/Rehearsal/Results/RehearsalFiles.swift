@@ -133,6 +133,7 @@ package struct RehearsalFiles: Sendable {
       } else {
         points.add(.results, .failed, "\(Self.recordName): differs from what the histories show")
       }
+      if let warning = result.releaseWarning { points.append(.init(warning: warning)) }
     } catch {
       points.add(.results, .failed, "\(Self.recordName): \(CommandFailure(error).message)")
     }

@@ -41,6 +41,13 @@ package struct RehearsalResult: Sendable {
 
   package var isOfFirstFormat: Bool { rules == nil }
 
+  /// Nil unless Stoat 0.3.0 made the rehearsal.
+  package var releaseWarning: String? {
+    guard isOfFirstFormat else { return nil }
+    return "Stoat 0.3.0 made this rehearsal. A pass may be wrong, and its migrate.sh can lose "
+      + "confirmed messages. Run stoat rehearse again, and use the new script."
+  }
+
   package var verdict: Verdict {
     if !rejectedSettings.isEmpty { return .invalid }
     let worst = runs.map(\.account.verdict).max() ?? .unknown

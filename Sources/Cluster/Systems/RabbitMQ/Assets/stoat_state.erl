@@ -1,9 +1,9 @@
 -module(stoat_state).
-%% Looks at a node's queues at the end of a run. Queues is a list of {Number, Resource}.
+%% Looks at the files and states of a node's queues. Queues is a list of {Number, Resource}.
 %%
-%% Every run evaluates the text of keep/1 and storage/2, which therefore call no other function of
+%% A run evaluates the text of keep/1, storage/2 and checkpoint/1, which call no other function of
 %% this module and use no macro. Only a failed run compiles the module, for write/1.
--export([keep/1, storage/2, write/1]).
+-export([keep/1, storage/2, checkpoint/1, write/1]).
 
 -define(MAX_BYTES, (8 bsl 20)).
 -define(MAX_CHARACTERS_PER_PROCESS, 100000).
@@ -86,9 +86,33 @@ storage(Queues, Limit) ->
                        Letters, max(0, Snapshot), Applied - max(0, min(Applied, Snapshot)),
                        Bytes, map_size(Members)])
     end,
-    iolist_to_binary([try Describe(Number, Server) catch _:_ -> [] end
-                      || {Number, Name} <- Queues, {ok, Q} <- [catch rabbit_amqqueue:lookup(Name)],
-                         {Server, _} <- [amqqueue:get_pid(Q)], is_pid(whereis(Server))]).
+    Workers = [spawn_monitor(fun() -> exit(try Describe(Number, Server) catch _:_ -> [] end) end)
+               || {Number, Name} <- Queues, {ok, Q} <- [catch rabbit_amqqueue:lookup(Name)],
+                  {Server, _} <- [amqqueue:get_pid(Q)], is_pid(whereis(Server))],
+    iolist_to_binary([receive {'DOWN', Monitor, _, _, Line} -> Line end || {_, Monitor} <- Workers]).
+
+%% Asks the local replicas for a checkpoint, which becomes a snapshot once its messages are gone, and
+%% rolls the write-ahead log over. Returns the number of replicas that have written a new one.
+checkpoint(Queues) ->
+    Servers = [{Server, node()} || {_, Name} <- Queues, {ok, Q} <- [catch rabbit_amqqueue:lookup(Name)],
+                                   {Server, _} <- [amqqueue:get_pid(Q)], is_pid(whereis(Server))],
+    Latest = fun(Server) ->
+        case catch ra:member_overview(Server, 500) of
+            {ok, #{log := Log}, _} ->
+                Indexes = maps:values(maps:with([snapshot_index, latest_checkpoint_index], Log)),
+                [lists:max([0 | lists:filter(fun is_integer/1, Indexes)])];
+            _ -> []
+        end
+    end,
+    Before = [{Server, Index} || Server <- Servers, Index <- Latest(Server)],
+    Ask = fun Ask(Waiting, Tries) when Waiting =:= []; Tries =:= 0 -> Waiting;
+              Ask(Waiting, Tries) ->
+                  [ra:cast_aux_command(Server, force_checkpoint) || {Server, _} <- Waiting],
+                  timer:sleep(250),
+                  Ask([{Server, Index} || {Server, Index} <- Waiting, Latest(Server) =< [Index]], Tries - 1)
+          end,
+    ra_log_wal:force_roll_over(ra_log_wal),
+    iolist_to_binary([integer_to_list(length(Before -- Ask(Before, 20))), 10]).
 
 %% Writes what keep/1 copied of these queues to ~/states.txt, in the format of docs/reference.md.
 write(Numbers) ->
@@ -101,7 +125,7 @@ write(Numbers) ->
                            [element(4, amqqueue:get_name(Q)), Role, Pid, scrub(State)],
                            [{chars_limit, ?MAX_CHARACTERS_PER_PROCESS}])
              || {_, Q, Parts} <- Sections, {Role, Pid, State} <- Parts],
-    Text = unicode:characters_to_binary(["% stoat-states 1\n", Evidence, Texts]),
+    Text = unicode:characters_to_binary(["% stoat-states 2\n", Evidence, Texts]),
     ok = file:write_file(os:getenv("HOME") ++ "/states.txt",
                          binary:part(Text, 0, min(byte_size(Text), ?MAX_BYTES))),
     <<>>.
@@ -136,9 +160,21 @@ signs(Q, Parts) ->
         {"remote-dead-letter-worker", [W || W <- Workers, node(W) =/= node()] =/= []},
         {"suspected-consumer", [C || C <- Consumers, element(3, C) =:= suspected_down] =/= []},
         {"quiescing-consumer", [C || C <- Consumers, element(3, C) =:= quiescing] =/= []},
+        {"pending-snapshot", find(fun is_awaiting_snapshot/1, Leaders) =/= []},
+        {"outdated-tail", find(fun has_outdated_tail/1, Parts) =/= []},
         {"stream-election", [S || S <- Streams, element(3, S) > 1] =/= []},
         {"forgotten-listener", Streams =/= [] andalso not lists:all(IsListening, Channels)}],
     [Sign || {Sign, true} <- Signs].
+
+is_awaiting_snapshot(#{status := Status}) when element(1, Status) =:= sending_snapshot -> true;
+is_awaiting_snapshot(_) -> false.
+
+has_outdated_tail(#{log := Log, last_applied := Applied, current_term := Current}) ->
+    case catch ra_log:last_index_term(Log) of
+        {Index, Term} when is_integer(Index) -> Index > Applied andalso Term < Current;
+        _ -> false
+    end;
+has_outdated_tail(_) -> false.
 
 members(Nodes) when is_map(Nodes) -> maps:keys(Nodes);
 members(Nodes) -> Nodes.

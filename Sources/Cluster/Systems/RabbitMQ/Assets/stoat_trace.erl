@@ -6,8 +6,12 @@
 -define(MAX_BYTES, (64 bsl 20)).
 %% A killed node loses the lines of this many milliseconds.
 -define(WRITE_INTERVAL, 20).
+%% A state with more clients and delivered messages than this is copied only at some indexes, so that
+%% an entry costs as much as SAMPLED_SIZE of them on average.
+-define(MAX_COPIED_SIZE, 300).
+-define(SAMPLED_SIZE, 16).
 
--record(trace, {file, bytes = 0, lines = [], count = 0, queues = #{}, previous = #{}}).
+-record(trace, {file, bytes = 0, lines = [], count = 0, queues = #{}, previous = #{}, events = #{}}).
 %% The parts of rabbit_fifo's state that all replicas must agree on. The backlog is left out because
 %% each trace message would copy it; a difference there shows once a consumer gets the message.
 -record(state, {total, returns, enqueuers, consumers, ready_bytes, unacked_bytes, waiting}).
@@ -18,6 +22,7 @@ start() ->
                        [{priority, high}, {message_queue_data, off_heap}]),
     register(?MODULE, Tracer),
     erlang:trace(all, true, [call, arity, {tracer, Tracer}]),
+    stoat_raft:trace_calls(),
     1 = erlang:trace_pattern({ra_server, apply_with, 2}, match_specification(), [local]).
 
 %% Begins the trace of another run.
@@ -52,10 +57,17 @@ call(Request) ->
 %% Sends each entry with the state before it. These fields have the same positions in versions 2 to
 %% 8 of the state machine. A replica that lacks the current version skips entries without applying.
 match_specification() ->
-    State = {{state, field(4), field(5), field(7), field(10), field(13), field(14), field(15)}},
+    Whole = #state{total = field(4), returns = field(5), enqueuers = field(7), consumers = field(10),
+                   ready_bytes = field(13), unacked_bytes = field(14), waiting = field(15)},
+    Counts = Whole#state{returns = {element, 1, field(5)}, consumers = omitted, waiting = omitted},
+    %% A match specification cannot count the unacked messages, so it estimates them from their bytes.
+    Unacked = {'div', {'*', field(4), {'+', field(14), 1}}, {'+', {'+', field(13), field(14)}, 1}},
+    Size = {'+', Unacked, {'+', {element, 1, field(5)}, {map_size, field(10)}}},
+    IsOmitted = [{'>', Size, ?MAX_COPIED_SIZE}, {'>', {'rem', '$1', {'div', Size, ?SAMPLED_SIZE}}, 0}],
     [{[{'$1', '$2', '$3'}, {'_', '$4', '_', '$5', '_', '_', '_'}],
-      [{'=:=', field(1), rabbit_fifo}, {'=:=', '$1', {'+', '$4', 1}}],
-      [{message, {{{element, 3, field(2)}, '$1', '$2', '$3', State}}}]}].
+      [{'=:=', field(1), rabbit_fifo}, {'=:=', '$1', {'+', '$4', 1}} | Guards],
+      [{message, {{entry, {element, 3, field(2)}, '$1', '$2', '$3', {State}}}}]}
+     || {Guards, State} <- [{IsOmitted, Counts}, {[], Whole}]].
 
 field(Position) -> {element, Position, '$5'}.
 
@@ -63,7 +75,7 @@ open(Modes) ->
     {ok, File} = file:open(os:getenv("HOME") ++ "/replicas.tsv", [raw, binary | Modes]),
     {ok, Bytes} = file:position(File, eof),
     %% The last line of a killed node may be incomplete.
-    write(#trace{file = File, bytes = Bytes, lines = ["\nstoat-trace\t1\n"]}).
+    write(#trace{file = File, bytes = Bytes, lines = ["\nstoat-trace\t2\n"]}).
 
 loop(Trace) ->
     receive
@@ -102,22 +114,25 @@ write(#trace{file = File, bytes = Bytes, lines = Lines} = Trace) ->
 
 record(_, _, #trace{bytes = full} = Trace) -> Trace;
 %% Ra applies this under the index of the noop that changes the version.
-record(_, {_, _, _, {'$usr', _, {machine_version, _, _}, _}, _}, Trace) -> Trace;
-record(Pid, {{resource, Vhost, queue, Name} = Queue, Index, Term, Entry, State}, Trace) ->
-    case Trace#trace.queues of
-        #{Queue := Number} ->
-            {Time, Command, Sender} = unwrap(Entry),
-            {Action, Subject} = describe(Command, Sender, State),
-            Previous = Trace#trace.previous,
-            Removed = removed(maps:get(Pid, Previous, none), Index, State),
-            Numbers = [Number, Index, Term, Time, digest({Time, Command}), digest(Index, State)],
-            add([Action | lists:map(fun integer_to_binary/1, Numbers)] ++ [Removed, Subject],
-                Trace#trace{previous = Previous#{Pid => {Index, Action, State}}});
-        Queues ->
-            Number = map_size(Queues),
-            Fields = ["queue", integer_to_binary(Number), printable(Vhost), printable(Name)],
-            record(Pid, {Queue, Index, Term, Entry, State},
-                   add(Fields, Trace#trace{queues = Queues#{Queue => Number}}))
+record(_, {entry, _, _, _, {'$usr', _, {machine_version, _, _}, _}, _}, Trace) -> Trace;
+record(Pid, Message, #trace{queues = Queues} = Trace) when not is_map_key(element(2, Message), Queues) ->
+    {resource, Vhost, queue, Name} = Queue = element(2, Message),
+    Number = map_size(Queues),
+    Fields = ["queue", integer_to_binary(Number), printable(Vhost), printable(Name)],
+    record(Pid, Message, add(Fields, Trace#trace{queues = Queues#{Queue => Number}}));
+record(Pid, {entry, Queue, Index, Term, Entry, State}, #trace{previous = Previous} = Trace) ->
+    {Time, Command, Sender} = unwrap(Entry),
+    {Action, Subject} = describe(Command, Sender, State),
+    Removed = removed(maps:get(Pid, Previous, none), Index, State),
+    Number = maps:get(Queue, Trace#trace.queues),
+    Numbers = [Number, Index, Term, Time, digest({Time, Command}), digest(Index, State)],
+    add([Action | lists:map(fun integer_to_binary/1, Numbers)] ++ [Removed, Subject],
+        Trace#trace{previous = Previous#{Pid => {Index, Action, State}}});
+record(Pid, {raft, Queue, Event, Replica}, #trace{queues = Queues, events = Events} = Trace) ->
+    {Fields, Seen} = stoat_raft:fields({Event, Replica}, maps:get(Pid, Events, #{})),
+    Next = Trace#trace{events = Events#{Pid => Seen}},
+    if Fields =:= none -> Next;
+       true -> add(["raft", integer_to_binary(maps:get(Queue, Queues)) | Fields], Next)
     end.
 
 %% Returns the leader's time in milliseconds, the command, and the channel that awaits a confirm.
@@ -156,6 +171,9 @@ identify(_) -> <<>>.
 
 %% The indexes of the delivered messages that the previous command removed, and the number of those
 %% that it removed from the backlog, after a plus sign.
+removed({_, _, #state{consumers = Before}}, _, #state{consumers = After})
+  when Before =:= omitted; After =:= omitted ->
+    "?";
 removed({Last, Action, Before}, Index, After) when Last + 1 =:= Index, Last > 1 ->
     Added = if Action =:= <<"enqueue">>; Action =:= <<"requeue">> -> 1; true -> 0 end,
     case Before#state.total + Added - After#state.total of
@@ -181,6 +199,7 @@ index(Packed) -> Packed band ((1 bsl 44) - 1).
 
 %% Before the first entry, the state may have any version. 0 means that there is no digest.
 digest(1, _) -> 0;
+digest(_, #state{consumers = omitted} = State) -> digest(State);
 digest(_, #state{returns = Returns} = State) ->
     digest(State#state{returns = lqueue:to_list(Returns)}).
 

@@ -57,7 +57,8 @@ extension FaultKind {
   }
 
   private var onlyDelays: Bool {
-    [.slowLinks, .slowDisk, .synchronise, .enableFeatureFlags, .holdAtCall].contains(self)
+    [.slowLinks, .slowDisk, .synchronise, .enableFeatureFlags, .holdAtCall, .checkpoint].contains(
+      self)
   }
 
   private var movesReplicas: Bool {

@@ -87,6 +87,14 @@ package struct FaultEffectTracker: Sendable {
     return EffectScope(type: queue.kind, queue: queue.id, nodes: nodes, peers: peers)
   }
 
+  /// The failures that can restart a classic or mirrored queue, or part it from its consumers. The
+  /// loss of a node that never led it is none.
+  package func failovers(of queue: QueueDescription, among effects: FaultEffects) -> FaultEffects {
+    let leaders = observed.homes[queue.id] ?? []
+    return effects.only(
+      .failures, in: EffectScope(type: queue.kind, queue: queue.id, nodes: leaders))
+  }
+
   /// When the last of these effects had settled, as far as the history has come.
   package func settled(_ effects: [FaultEffect], in scope: EffectScope = .cluster) -> Instant {
     [planned.incidents, observed.incidents, unrecorded].joined().lazy
@@ -94,6 +102,12 @@ package struct FaultEffectTracker: Sendable {
   }
 
   package var effects: FaultEffects { effects(observing: observed.incidents) }
+
+  /// The effects without the split that Mnesia keeps under `ignore` once the links are back.
+  package var effectsOnLinks: FaultEffects {
+    isPolled && plan.cluster.partitionHandling == .ignore
+      ? effects(observing: observed.endingAtReports) : effects
+  }
 
   /// The disturbances as narrowly as the polls allow, to tell which failure preceded a loss.
   package var narrowDisturbances: FaultEffects {

@@ -48,6 +48,8 @@ struct ObservedIncidents: Sendable {
   private var splits: [QueueID: Int] = [:]
   /// The incidents in which running nodes missed each other, rather than only failed to answer.
   private var separations: Set<Int> = []
+  /// The incidents of the partitions that Mnesia reported, with the time of the report.
+  private var reports: [(place: Int, at: Instant)] = []
   /// The incidents in which a mirrored queue had several leaders.
   private var mirroredSplits: [Int] = []
   /// By incident: when the step began that was in force when a poll showed it.
@@ -104,6 +106,15 @@ struct ObservedIncidents: Sendable {
       dated.from = max(incident.from, cause ?? .always)
       return dated
     }
+  }
+
+  /// The incidents, with each reported partition ending at its report: the nodes had met again.
+  var endingAtReports: [Incident] {
+    var result = incidents
+    for (place, at) in reports {
+      result[place].end(at: at, settlingFor: PlannedIncidents.settlingTime + netTick)
+    }
+    return result
   }
 
   var openIncidents: [Incident] { open.map { incidents[$0.place] } }
@@ -199,6 +210,7 @@ struct ObservedIncidents: Sendable {
       if nodes.contains(where: { $0.id == condition.node && $0.isDown }) {
         incident.verified = now...now
       }
+      if condition.isReported { reports.append((incidents.count, now)) }
       open.append((condition, incidents.count))
       incidents.append(incident)
     }

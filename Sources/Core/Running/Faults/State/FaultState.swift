@@ -1,3 +1,4 @@
+import SystemControl
 import Environment
 import Harness
 import Locks
@@ -8,6 +9,7 @@ final class FaultState: Sendable {
   private enum Condition {
     case resolved(FaultID)
     case acted(FaultID)
+    case timed(FaultID)
     /// No other task is setting clocks. Meeting it makes the waiter the one that is.
     case clocksFree
 
@@ -15,7 +17,7 @@ final class FaultState: Sendable {
     var rank: Int {
       switch self {
       case .resolved: 0
-      case .acted: 1
+      case .acted, .timed: 1
       case .clocksFree: 2
       }
     }
@@ -37,6 +39,7 @@ final class FaultState: Sendable {
       switch condition {
       case .resolved(let id): return schedule[id]?.targets != nil
       case .acted(let id): return schedule[id]?.hasActed == true
+      case .timed(let id): return schedule[id]?.lateness != nil
       case .clocksFree:
         if isSettingClocks { return false }
         isSettingClocks = true
@@ -81,6 +84,19 @@ final class FaultState: Sendable {
   }
 
   func waitUntilActed(_ step: FaultID) async { _ = await wait(until: .acted(step)) }
+
+  /// Waits until these steps have taken effect, and returns the lateness of the latest.
+  func lateness(of steps: [FaultID]) async -> Duration {
+    for step in steps where current[step]?.lateness == nil { _ = await wait(until: .timed(step)) }
+    return steps.compactMap { current[$0]?.lateness }.max() ?? .zero
+  }
+
+  /// Sleeps until a planned instant, which late steps postpone.
+  func sleep(untilPlanned instant: Instant, on clock: any RunClock) async throws {
+    repeat {
+      try await clock.sleep(until: instant + current.lateness)
+    } while clock.now() < instant + current.lateness
+  }
 
   /// Runs `body` while no other task sets clocks.
   func settingClocks(_ body: () async throws(SystemFailure) -> Void) async throws(SystemFailure) {

@@ -26,6 +26,9 @@ struct ScheduleState: Sendable {
   /// The steps that have imposed an effect, in that order.
   var imposing: [StepState] { effectOrder.compactMap { steps[$0] } }
 
+  /// How far the schedule has fallen behind.
+  var lateness: Duration { begun.compactMap(\.lateness).max() ?? .zero }
+
   // MARK: Transitions that concern other steps
 
   mutating func trigger(_ id: FaultID) {

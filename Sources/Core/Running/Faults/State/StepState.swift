@@ -59,6 +59,8 @@ struct StepState: Sendable {
   /// Whether a heal has taken the effect off the system, which is later than its beginning.
   private(set) var isLifted = false
   private var undo: FaultUndo?
+  /// How much later than planned it took effect; nil until it has, or never will.
+  private(set) var lateness: Duration?
 
   init(_ step: FaultStep) {
     id = step.id
@@ -77,6 +79,9 @@ struct StepState: Sendable {
   }
 
   // MARK: Transitions
+
+  /// Only the first call counts.
+  mutating func note(lateness: Duration) { self.lateness = self.lateness ?? lateness }
 
   mutating func trigger() { move(from: [.waiting], to: .triggered) }
 

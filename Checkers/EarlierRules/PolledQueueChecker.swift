@@ -2,18 +2,15 @@ import Environment
 package import Harness
 package import Operations
 
-/// Checks that what publishers and consumers saw of a queue can have happened to one queue, each
-/// operation at one instant between its invocation and its return.
-///
-/// What it takes for an operation of the queue, and when it does not judge, is in
-/// docs/guarantees.md. It keeps about 20 bytes an operation while it reads, 24 a message and 32 per
-/// get of a quorum queue; nothing of queues that it does not judge.
+/// Checks the linearizability of publishes and dequeues, without sessions, flags or pushed
+/// deliveries. It judged all histories before rules 6, and still judges those of Jepsen, whose
+/// verdicts must not change. It keeps about 20 bytes an operation, 24 a message and 32 a get.
 ///
 /// A message may come again if it was nacked, or unsettled when its session was lost. So may an
 /// acked one, unless the channel got a later reply before any disturbance. A quorum queue may also
 /// repeat a message if a failure of the queue falls between its get and the proof of its
 /// ack, which is a later get on that channel that returns a message.
-package struct LinearizableQueueChecker: Checker {
+package struct PolledQueueChecker: Checker {
   /// The name on the command line.
   package static let name = "linearizable-queue"
   /// What it judges.
@@ -50,11 +47,11 @@ package struct LinearizableQueueChecker: Checker {
     self.index = index
     witnessLimit = max(1, criteria.witnessLimit)
     vacuity = VacuityGuard(criteria: criteria)
-    drops = PossibleDrops(criteria: criteria)
-    rules = criteria.rules
-    disturbance = BrokerDisturbance(rules: rules)
+    drops = PossibleDrops(header: header, criteria: criteria)
+    rules = criteria.rules.version
+    disturbance = BrokerDisturbance(rules: criteria.rules)
     faults = FaultEffectTracker(header: header, plan: criteria.liveness)
-    periods = DisturbedPeriods(ignoresClientFaults: criteria.rules >= .evidence)
+    periods = DisturbedPeriods(ignoresClientFaults: rules >= .evidence)
     queues = header.queues.map { queue in
       PolledQueue(isJudged: index.lettersReason(queue) == nil, isQuorum: queue.kind == .quorum)
     }
@@ -163,7 +160,8 @@ package struct LinearizableQueueChecker: Checker {
           guarantee, of: description.id, log, confirmed: queue.confirmed,
           exercises: exercises(of: queue), untested: dropped
         ).exempting(
-          [ExemptionCount(.requeuedMessages, count: queue.repeats, hasEvidence: true)], under: rules
+          [ExemptionCount(.requeuedMessages, count: queue.repeats, hasEvidence: true)],
+          under: Rules(rules)
         ))
     }
     report.measures += [

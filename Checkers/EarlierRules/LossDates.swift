@@ -6,7 +6,7 @@ import Operations
 ///
 /// A message was lost once one that was published after its confirm has passed through the queue
 /// while nothing failed: it was then neither waiting, nor in flight to a consumer.
-struct LossDates: Sendable {
+struct LossDates: LossDating {
   /// Messages that are followed through their queue; several, because some may be lost too.
   private struct Marker: Sendable {
     var messages: [MessageID]
@@ -48,6 +48,16 @@ struct LossDates: Sendable {
     case .fault, .broker: observeCluster(event, quietFrom: quietFrom)
     default: break
     }
+  }
+
+  func noteReturn(of slot: MessageSlot, at now: Instant) {}
+
+  func lastReturns(of slots: Set<MessageSlot>) -> [MessageSlot: Instant] { [:] }
+
+  func dating(
+    _ queue: QueueDescription, at place: Int, in messages: MessageStore, under effects: FaultEffects
+  ) -> (_ queuedAt: Instant, _ isRequeued: Bool) -> Instant? {
+    { $1 ? nil : date(confirmedAt: $0, in: queue) }
   }
 
   /// When the loss was certain, if that was before a fault that would otherwise excuse it.

@@ -1,0 +1,149 @@
+import Environment
+import Harness
+import Operations
+
+/// Checks the elections and commits of one log against the safety rules of Raft (Ongaro and
+/// Ousterhout, 2014, section 5). Each violation rests on lines that are present, so a gap in a
+/// trace causes none.
+struct RaftSafety {
+  struct Violation {
+    let failure: RaftFailure
+    let event: RaftEvent
+    let text: String
+  }
+
+  /// The first of each kind, most serious first.
+  var violations: [Violation] {
+    RaftFailure.allCases.compactMap { failure in found.first { $0.failure == failure } }
+  }
+
+  private var found: [Violation] = []
+
+  /// Raft promises nothing of a replica whose data a fault has destroyed. `hasLostData` says
+  /// whether that can have happened before an event. Without a `trace`, the events may be of
+  /// several logs, and each is checked by itself.
+  init(_ events: [RaftEvent], in trace: RaftTrace?, hasLostData: (RaftEvent) -> Bool) {
+    for event in events where event.kind == .commit {
+      checkCommit(event, after: trace?.elections ?? [])
+    }
+    for event in events where event.kind == .leader {
+      guard let votes = event.support, votes.count * 2 <= votes.voters else { continue }
+      add(
+        .minorityElection, event,
+        "became leader of term \(event.term) with \(votes.count) of \(votes.voters) votes")
+    }
+    guard let trace else { return }
+    let amnesiacTerms = trace.events.filter {
+      [.voted, .leader].contains($0.kind) && hasLostData($0)
+    }
+    let firstUnsafeTerm = amnesiacTerms.map(\.term).min() ?? .max
+    let commits = trace.entries.filter(\.isCommittedByItsLeader).grouped(by: \.term).compactMap(
+      \.last)
+    for election in trace.elections where election.term < firstUnsafeTerm {
+      checkElection(election, after: commits, in: trace)
+    }
+    for install in trace.installs where firstUnsafeTerm == .max {
+      checkMembers(after: install, in: trace)
+    }
+    for replica in trace.replicas { checkVotes(of: replica, hasLostData: hasLostData) }
+  }
+
+  private mutating func add(_ failure: RaftFailure, _ event: RaftEvent, _ text: String) {
+    found.append(Violation(failure: failure, event: event, text: "\(event.node) \(text)"))
+  }
+
+  private mutating func checkElection(
+    _ election: RaftEvent, after commits: [AppliedEntry], in trace: RaftTrace
+  ) {
+    let elected = "became leader of term \(election.term)"
+    let last = election.last
+    if let other = trace.elections.first(where: { $0.term == election.term }),
+      other.node != election.node
+    {
+      add(.twoLeaders, election, "\(elected), and so did \(other.node)")
+    }
+    if let lost = commits.first(where: {
+      $0.term < election.term && (last.index < $0.index || last.term < $0.term)
+    }) {
+      add(
+        .lostCommit, election,
+        "\(elected) with a log that ended at \(last), but \(lost.node) had committed index "
+          + "\(lost.index) in term \(lost.term)")
+    }
+    if let change = trace.membership(before: election), change.members != election.members {
+      add(
+        .staleMembers, election,
+        "\(elected) with the members \(election.members.joined(separator: ", ")), but index "
+          + "\(change.index) had changed them to \(change.members.joined(separator: ", "))")
+    }
+  }
+
+  /// A snapshot has the members at the time of writing, which may be later than its index, but not
+  /// than the term in which it is sent.
+  private mutating func checkMembers(after install: RaftEvent, in trace: RaftTrace) {
+    guard let change = trace.membership(upTo: install.appliedIndex),
+      !trace.log.contains(where: {
+        $0.index >= change.index && $0.term <= install.term
+          && $0.nodes(of: "members") == install.members
+      })
+    else { return }
+    add(
+      .staleMembers, install,
+      "had the members \(install.members.joined(separator: ", ")) after a snapshot, but index "
+        + "\(change.index) had changed them to \(change.members.joined(separator: ", "))")
+  }
+
+  private mutating func checkCommit(_ commit: RaftEvent, after elections: [RaftEvent]) {
+    let committed = "committed index \(commit.commitIndex) in term \(commit.term)"
+    let election = elections.first { $0.term == commit.term && $0.node == commit.node }
+    if let election, commit.commitIndex <= election.last.index {
+      add(.earlierTermCommit, commit, "\(committed), before any entry of that term")
+    } else if let copies = commit.support, copies.count * 2 <= copies.voters {
+      add(
+        (copies.count + commit.outdatedAcks) * 2 > copies.voters ? .outdatedAck : .minorityCommit,
+        commit,
+        "\(committed) when \(copies.count) of \(copies.voters) voters had reported it as written")
+    }
+  }
+
+  private mutating func checkVotes(of replica: [RaftEvent], hasLostData: (RaftEvent) -> Bool) {
+    var vote: RaftEvent.Request?
+    for (before, event) in zip(replica, replica.dropFirst()) {
+      if event.kind == .recover, hasLostData(event) {
+        vote = nil
+      } else if event.term < before.term {
+        add(.forgottenVote, event, "went back from term \(before.term) to term \(event.term)")
+      } else if let vote, vote.term == event.term, event.vote.isEmpty {
+        add(
+          .forgottenVote, event,
+          "voted for \(vote.candidate) in term \(vote.term), and later had no vote")
+      }
+      if event.kind == .leader, event.vote == "\(event.node)" {
+        if let vote, vote.term == event.term, vote.candidate != event.vote {
+          add(.doubleVote, event, "led term \(vote.term), after voting for \(vote.candidate)")
+        }
+        vote = RaftEvent.Request(candidate: event.vote, term: event.term, last: event.last)
+      } else if event.kind == .voted, event.vote.isEmpty {
+        add(.forgottenVote, event, "voted in term \(event.term), and did not record it")
+      } else if event.kind == .voted, event.vote == "\(event.node)" {
+        add(.doubleVote, event, "voted for a rival in term \(event.term), after voting for itself")
+      }
+      guard event.kind == .voted, before.kind == .voteRequest, let request = before.request else {
+        continue
+      }
+      let voted = "voted for \(request.candidate) in term \(request.term)"
+      if request.term < before.term {
+        add(.forgottenVote, event, "\(voted), when it was already in term \(before.term)")
+      }
+      if request.last < before.last {
+        add(
+          .staleVote, event,
+          "\(voted), whose log ended at \(request.last), before its own \(before.last)")
+      }
+      if let vote, vote.term == request.term, vote.candidate != request.candidate {
+        add(.doubleVote, event, "\(voted), after voting for \(vote.candidate)")
+      }
+      vote = request
+    }
+  }
+}

@@ -1,0 +1,92 @@
+import Environment
+import Operations
+
+/// The holds that may not have ended, by the earliest instant at which they can.
+struct OpenHolds {
+  private var holds: [(end: Int64, delivery: Int32)] = []
+  private var head = 0
+
+  var count: Int { holds.count - head }
+  var first: (end: Int64, delivery: Int32)? { count > 0 ? holds[head] : nil }
+
+  /// Consumers settle roughly in order, so this moves few elements.
+  mutating func insert(_ delivery: Int32, endingAt end: Int64) {
+    if end >= holds.last?.end ?? .min { return holds.append((end, delivery)) }
+    holds.insert((end, delivery), at: holds.firstPlace(in: head..<holds.count) { $0.end <= end })
+  }
+
+  mutating func removeAll(endingBy instant: Int64) {
+    while let hold = first, hold.end <= instant { removeFirst() }
+  }
+
+  mutating func removeFirst() {
+    head += 1
+    guard head > 64, head > holds.count / 2 else { return }
+    holds.removeFirst(head)
+    head = 0
+  }
+}
+
+/// How many messages a pushed consumer may hold, as its subscriptions and its queue change.
+struct Credit {
+  private var requests: ArraySlice<QueueDeliveries.Request>
+  /// The recoveries that may not be over.
+  private var recoveries: ArraySlice<QueueFailures.Period>
+  private var prefetch = 0
+  private var isCancelled = false
+  private var subscriptions = 0
+  private var largest = 0
+  /// When the consumer last subscribed again, and the prefetch of the subscription before.
+  private var replaced: (at: Int64, prefetch: Int) = (.min, 0)
+  private(set) var limit = Int.unlimited
+
+  init(of consumer: Consumer, under failures: QueueFailures) {
+    requests = consumer.requests[...]
+    recoveries = failures.recoveries.drop { $0.to < consumer.requests.first?.invokedAt ?? .min }
+  }
+
+  /// The most messages that one release takes back. An earlier subscription's acks may be lost too.
+  var capacity: Int { largest == 0 ? .unlimited : min(.unlimited, largest * min(2, subscriptions)) }
+
+  /// Updates the limit for a delivery that took effect between two instants.
+  mutating func advance(from start: Int64, to arrival: Int64, open: inout OpenHolds) {
+    while let request = requests.first, request.invokedAt <= arrival {
+      requests.removeFirst()
+      apply(request, open: &open)
+    }
+    // A delivery that is read together with the answer to a cancel belongs to the old subscription.
+    if arrival == replaced.at, replaced.prefetch > 0, prefetch < .unlimited {
+      replaced.prefetch -= 1
+      prefetch += 1
+      largest = max(largest, prefetch)
+    }
+    // A recovery subscribes the consumer again, and does not count what it had received.
+    while let recovery = recoveries.first, recovery.to < start {
+      recoveries.removeFirst()
+      open.removeAll(endingBy: .max)
+    }
+    var renewals = 1
+    for recovery in recoveries {
+      if recovery.from > arrival { break }
+      renewals = min(.unlimited, renewals + recovery.count)
+    }
+    limit = prefetch == 0 ? .unlimited : prefetch * renewals
+  }
+
+  /// A queue that has ignored the limit dates nothing by it.
+  mutating func exceed() { prefetch += 1 }
+
+  private mutating func apply(_ request: QueueDeliveries.Request, open: inout OpenHolds) {
+    guard case .consume(let asked) = request.action else { return isCancelled = true }
+    if isCancelled, prefetch < .unlimited {
+      // The acks for an earlier subscription can give credit to one that reuses its tag.
+      open.removeAll(endingBy: request.invokedAt - 1)
+      replaced = (request.invokedAt, prefetch)
+      prefetch = open.count
+    }
+    prefetch = asked == 0 ? .unlimited : min(.unlimited, prefetch + Int(asked))
+    largest = max(largest, prefetch)
+    subscriptions += 1
+    isCancelled = false
+  }
+}

@@ -1,0 +1,135 @@
+import Environment
+import Harness
+import Operations
+
+/// What the check against the specification found in one queue, as findings and figures.
+struct SpecificationResult {
+  private let queue: RecordedQueue
+  private let description: QueueDescription
+  private let writer: ViolationWriter
+  private let witnessLimit: Int
+  private let ofFIFO: [SpecificationViolation]
+  private let ofBag: [SpecificationViolation]
+
+  init(
+    _ queue: RecordedQueue, _ description: QueueDescription, lost: [Int32]?, witnessLimit: Int,
+    starts: inout [Int64]
+  ) {
+    self.queue = queue
+    self.description = description
+    self.witnessLimit = max(1, witnessLimit)
+    writer = ViolationWriter(queue: queue)
+    let check = SpecificationCheck(queue, lost: lost, starts: &starts)
+    ofFIFO = check.violations(isOrdered: true, starts: starts)
+    // What an ordered queue can do, an unordered one can do too.
+    ofBag = ofFIFO.isEmpty ? [] : check.violations(isOrdered: false, starts: starts)
+  }
+
+  func report(by vacuity: VacuityGuard, under rules: Rules) -> CheckerReport {
+    let recorded = queue.recorded
+    let deliveries = queue.consumers.reduce(0) { $0 + $1.deliveries.count }
+    var (delivered, missing) = (0, 0)
+    for number in recorded.messages {
+      let message = queue[message: number]
+      if message.last >= 0 { delivered += 1 } else if message.isConfirmed { missing += 1 }
+    }
+    let isPushed = queue.consumers.contains(where: \.isPushed)
+    let answered = deliveries + recorded.empties.count + recorded.strays.count
+    let exercises = [
+      isPushed ? Exercise(.deliveries, deliveries) : Exercise(.answeredDequeues, answered),
+      Exercise(.confirmedMessages, recorded.confirmed),
+      Exercise(.emptyAnswers, recorded.empties.count),
+      Exercise(.repeats, deliveries - delivered),
+    ]
+    let findings = zip(LinearizableQueueChecker.guarantees, [ofFIFO, ofBag]).map {
+      guarantee, violations in
+      let requeued = isPushed || !violations.isEmpty ? 0 : deliveries - delivered
+      return vacuity.finding(
+        guarantee, of: description.id, log(of: violations), confirmed: recorded.confirmed,
+        exercises: exercises,
+        untested: answered == 0 ? "no dequeue was answered" : nil
+      ).exempting(
+        [ExemptionCount(.requeuedMessages, count: requeued, hasEvidence: true)], under: rules)
+    }
+    let unlimited = queue.consumers.filter(\.hasNoLimit)
+    var counts: [(MeasureKey, Int)] = [
+      (.unlimitedDeliveries, unlimited.reduce(0) { $0 + $1.deliveries.count }),
+      (.unorderedDrops, queue.mayDrop ? missing : 0),
+    ].filter { $0.1 > 0 }
+    if !isPushed, answered > 0, description.deadLetters == nil {
+      let drains = recorded.requests.count { $0.action == .drain }
+      counts += [
+        (.whole(.answeredDequeues), answered),
+        (.whole(.dequeuesInDoubt), recorded.requests.count - drains),
+        (.whole(.drainsInDoubt), drains),
+      ]
+    }
+    return CheckerReport(
+      findings: findings, measures: counts.map { Measure($0, queue: description.id, .count($1)) })
+  }
+
+  /// The acked messages that returned, although the queue type keeps its acks.
+  var resurrections: ViolationLog {
+    log(
+      of: ofBag.filter { violation in
+        guard case .repeated(let later, let earlier, _) = violation,
+          case let hold = queue[delivery: earlier]
+        else { return false }
+        return hold.isAcked && hold.endedAt < queue[delivery: later].receivedAt
+          && isClaimed(violation)
+      })
+  }
+
+  /// The flagged first deliveries that a message of the same publisher overtook at one consumer,
+  /// beyond those that sessions can have held.
+  var flaggedReorderings: ViolationLog {
+    var suspects: Set<Int32> = []
+    for case .order(let message, _) in ofFIFO where queue.hasOnlyFlaggedDeliveries(message) {
+      suspects.formUnion(queue.chain(of: queue[message: message]).prefix(1))
+    }
+    var violations: [SpecificationViolation] = []
+    for consumer in suspects.isEmpty ? [] : queue.consumers {
+      var newest: [ClientID: Int32] = [:]
+      for delivery in consumer.deliveries {
+        let message = queue.message(of: delivery)
+        let other = newest[message.message.client] ?? delivery
+        if message.invokedAt >= queue.message(of: other).invokedAt {
+          newest[message.message.client] = delivery
+        } else if suspects.contains(delivery),
+          message.confirmedAt < queue.message(of: other).invokedAt
+        {
+          violations.append(.order(queue[delivery: delivery].message, by: other))
+        }
+      }
+    }
+    return log(of: violations)
+  }
+
+  /// A quorum queue claims linearizability under faults, and the others where no failure reached.
+  private func isClaimed(_ violation: SpecificationViolation) -> Bool {
+    let period = writer.period(of: violation)
+    return description.kind == .quorum
+      || !queue.failures.reaching.occur(between: period.lowerBound, and: period.upperBound)
+  }
+
+  /// The verdict reads the witnesses, so the first claimed violation of each kind comes first.
+  /// Otherwise short counterexamples precede long ones, and early ones late ones.
+  private func log(of violations: [SpecificationViolation]) -> ViolationLog {
+    var kinds: Set<[Guarantee]> = []
+    var (leading, rest): ([SpecificationViolation], [SpecificationViolation]) = ([], [])
+    let ranked = violations.map {
+      ($0, rank: (writer.needsCounting($0) ? 1 : 0, writer.period(of: $0).upperBound))
+    }
+    for (violation, _) in ranked.sorted(by: { $0.rank < $1.rank }) {
+      let isLeading = isClaimed(violation) && kinds.insert(writer.restated(by: violation)).inserted
+      if isLeading { leading.append(violation) } else { rest.append(violation) }
+    }
+    var log = ViolationLog(limit: witnessLimit)
+    for violation in leading + rest {
+      var witness = log.hasRoom ? writer.witness(of: violation) : nil
+      witness?.isOutsideFailures = isClaimed(violation)
+      log.add(witness)
+    }
+    return log
+  }
+}

@@ -1,0 +1,36 @@
+/// What the traces show to have gone wrong in a quorum queue. The most serious comes first.
+package enum RaftFailure: String, Hashable, Sendable, CaseIterable {
+  case lostCommit = "lost-commit"
+  case twoLeaders = "two-leaders"
+  case minorityElection = "minority-election"
+  case minorityCommit = "minority-commit"
+  case earlierTermCommit = "earlier-term-commit"
+  case staleMembers = "stale-members"
+  case staleVote = "stale-vote"
+  case doubleVote = "double-vote"
+  case forgottenVote = "forgotten-vote"
+  case outdatedAck = "outdated-ack"
+
+  // These are no violations by themselves. They explain a queue that has stopped working.
+  case crashedReplica = "crashed-replica"
+  case missingResend = "missing-resend"
+  case stuckReplica = "stuck-replica"
+
+  package var clause: String {
+    switch self {
+    case .lostCommit: "a new leader lacked committed entries"
+    case .twoLeaders: "two replicas led the same term"
+    case .minorityElection: "a leader was elected without a majority"
+    case .minorityCommit: "a leader committed without a majority"
+    case .earlierTermCommit: "a leader committed an earlier term's entry on its own"
+    case .staleMembers: "a replica used outdated members"
+    case .staleVote: "a replica voted for a log older than its own"
+    case .doubleVote: "a replica voted twice in one term"
+    case .forgottenVote: "a replica forgot its term or vote"
+    case .outdatedAck: "a leader counted a follower's replaced entries as a copy"
+    case .crashedReplica: "a replica crashed"
+    case .missingResend: "a lost publish was never resent"
+    case .stuckReplica: "a replica stopped following the log"
+    }
+  }
+}

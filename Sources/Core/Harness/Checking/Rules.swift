@@ -1,0 +1,78 @@
+/// The version of the rules by which a run was judged. Only `stoat verify` applies an earlier one,
+/// to recompute what a release recorded.
+package enum RulesVersion: Int, Comparable, Sendable {
+  /// An exemption applies wherever it could explain a violation.
+  case possibility = 1
+  /// An exemption needs evidence, and is bounded by its cause.
+  case evidence = 2
+  /// Every confirmed message is accounted for, however late its confirm was.
+  case account = 3
+  /// A fault excuses only what its effects can cause, in the queues and at the times they reach.
+  case effects = 4
+  /// Each message that a mirrored queue loses needs a documented cause while it was in the queue.
+  case causes = 5
+  /// Every queue is checked against one specification, and claims hold where no failure reached.
+  case specification = 6
+
+  package static let current = specification
+
+  package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
+}
+
+/// The rules of one check. All of them apply today; Checkers/EarlierRules turns some off.
+package struct Rules: Hashable, Sendable {
+  /// Read only in Checkers/EarlierRules.
+  package var version = RulesVersion.current
+
+  // Verdicts
+  package var exemptionsNeedEvidence = true
+  /// Every confirm is counted, and its message must be delivered, dropped or lost.
+  package var keepsAccount = true
+  /// A guarantee is not tested if faults put most of its cases beyond judgement.
+  package var needsMostCasesJudged = true
+  package var recordsEffects = true
+  /// A claim applies to every message that no failure reached.
+  package var claimsOutsideFailures = true
+
+  // Faults
+  package var clientFaultsSpareNodes = true
+  /// Alarms and clock faults are no disturbance.
+  package var ignoresHarmlessFaults = true
+  /// Order, flags and acks are judged again once a disturbance has settled.
+  package var judgesAfterDisturbances = true
+  /// The embedded broker commits its metadata to a Raft log.
+  package var knowsEmbeddedMetadata = true
+
+  // Losses and redeliveries
+  package var datesLosses = true
+  package var mirroredLossesNeedCause = true
+  /// The first loss that no failure explains always gets a witness.
+  package var showsUnexplainedLoss = true
+  /// A failure counts once towards a delivery limit, and a negative limit is no limit.
+  package var countsDeliveryLimits = true
+  /// A cancel explains at most a prefetch of unseen deliveries.
+  package var boundsCancels = true
+  /// A lost session may read its delivery after the redelivery was acked.
+  package var allowsLateReads = true
+  package var followsConsumerTimeouts = true
+  package var ordersDeadLetters = true
+  package var checksStreamDuplicates = true
+  package var countsUndecidedCopies = true
+
+  // Liveness
+  /// A backlog that still shrinks at the deadline is no violation.
+  package var followsDrainProgress = true
+  package var expectsNacksPerQueue = true
+  /// A client that is starved, or still stalled at the end, is reported.
+  package var findsStalledClients = true
+  package var healthyNodes = HealthStandard.certain
+  package var reachableNodes = HealthStandard.possible
+
+  // Applications
+  /// Retries are matched across queues, redeliveries and identifiers.
+  package var followsRetries = true
+  /// A message that a program received and never acked is missing, not processed.
+  package var needsAcks = true
+
+  package init() {}
+}
