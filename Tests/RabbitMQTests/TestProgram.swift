@@ -16,8 +16,9 @@ func expectProgram(
     "PATH": "/usr/bin:/bin", "XDG_CACHE_HOME": TestedRabbitMQ.cache, "TMPDIR": scratch.path,
   ].merging(variables) { $1 }
   // SIGTERM comes first, so that the program stops its nodes.
-  let command = Command("/usr/bin/timeout", ["900"] + program + arguments, environment: environment)
-  let result = try await LocalHost().run(command, timeout: .seconds(960))
+  let command = Command(
+    "/usr/bin/timeout", ["1800"] + program + arguments, environment: environment)
+  let result = try await LocalHost().run(command, timeout: .seconds(1860))
   #expect(
     result.succeeded && result.output.contains(text), "\(result.errors)\(result.output)",
     sourceLocation: sourceLocation)

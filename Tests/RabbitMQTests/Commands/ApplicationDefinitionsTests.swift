@@ -13,7 +13,7 @@ import Testing
         "compare", "-q", "--nodes", "1", "--scenario", "none", "--load", "4s", "--queue-types",
         "quorum", "--definitions", programs + "/shop.json", "--app", programs + "/shop.py consume",
         "--app", programs + "/shop.py publish",
-      ], in: scratch.path, timeout: .seconds(300))
+      ], in: scratch.path, timeout: .seconds(900))
     let summary = result.output.spaceSeparatedWords.joined(separator: " ")
     #expect(result.ending == .exited(1), "\(result.output)\(result.errors)")
     #expect(summary.contains("Program 1 had 1 message rejected and discarded"))

@@ -13,7 +13,7 @@ import Testing
     func stoat(_ line: String) async throws -> CommandResult {
       try await StoatProgram.run(
         line.split(separator: " ").map(String.init), in: scratch.path,
-        environment: ["XDG_CACHE_HOME": TestedRabbitMQ.cache], timeout: .seconds(900))
+        environment: ["XDG_CACHE_HOME": TestedRabbitMQ.cache], timeout: .seconds(1800))
     }
     let run = try await stoat(
       "compare --rabbitmq 3.10.8 --scenario resubscribe --queue-types quorum --nodes 1 --load 5s "

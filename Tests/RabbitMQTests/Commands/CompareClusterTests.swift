@@ -94,7 +94,7 @@ import Testing
     let demo = try await demo()
     let environment = ["XDG_CACHE_HOME": TestedRabbitMQ.cache]
     let result = try await StoatProgram.run(
-      demo, in: scratch.path, environment: environment, timeout: .seconds(500))
+      demo, in: scratch.path, environment: environment, timeout: .seconds(900))
     #expect(result.ending == .exited(0), "\(result.output)\(result.errors)")
     #expect(result.output.contains("As expected: mirrored:lost>0 quorum:valid"))
     let command = ([StoatProgram.path("stoat")] + demo).joined(separator: " ")

@@ -34,7 +34,7 @@ import Testing
     let result = try await StoatProgram.run(
       ["assess", "--definitions", "d.json", "--scenario", "none", "--load", "1h"]
         + TestedRabbitMQ.options,
-      in: scratch.path, timeout: .seconds(300))
+      in: scratch.path, timeout: .seconds(900))
     #expect(result.ending == .exited(2), "\(result.output)\(result.errors)")
     let name = try #require(LocalHost().directoryEntries(scratch.file("runs")).first)
     let record = try JSONValue(

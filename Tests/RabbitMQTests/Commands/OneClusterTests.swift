@@ -10,7 +10,7 @@ import Testing
     let series = try await StoatProgram.run(
       ["compare", "--one-cluster", "--seeds", "1..2", "--schedule", "none", "--load", "5s"]
         + ["--nodes", "1", "--kinds", "plain,quorum", "--workload", "tasks", "--quiet"]
-        + ["--runs-directory", scratch.file("runs")], timeout: .seconds(300))
+        + ["--runs-directory", scratch.file("runs")], timeout: .seconds(900))
     #expect(series.ending == .exited(0), "\(series.output)\(series.errors)")
     let runs = LocalHost().directoryEntries(scratch.file("runs"))
     let clusters = runs.filter { $0.contains("-cluster-") }

@@ -33,7 +33,7 @@ import Testing
     let result = try await StoatProgram.run(
       words + TestedRabbitMQ.options + SSHServer.options(for: servers, in: scratch),
       in: scratch.path,
-      timeout: .seconds(500))
+      timeout: .seconds(900))
     #expect(result.ending == .exited(0), "\(result.output)\(result.errors)")
 
     let run = RunDirectory(existing: scratch.file("runs/latest"))

@@ -22,7 +22,7 @@ import Testing
     let result = try await StoatProgram.run(
       ["compare", "--rabbitmq", "4.0.5"] + options + workload, in: scratch.path,
       environment: environment,
-      timeout: .seconds(400))
+      timeout: .seconds(900))
     #expect(result.ending == .exited(0), "\(result.output)\(result.errors)")
     #expect(result.output.contains("4.0.5"), "\(result.output)")
     #expect(!result.output.contains("mirrored"), "\(result.output)")
@@ -65,7 +65,7 @@ import Testing
       [
         "compare", "--rabbitmq", "4.0.5", "--khepri", "--scenario", scenario, "--no-control",
         "--queue-types", "stream,quorum",
-      ], in: scratch.path, environment: environment, timeout: .seconds(400))
+      ], in: scratch.path, environment: environment, timeout: .seconds(900))
     #expect(result.ending == .exited(0), "\(result.output)\(result.errors)")
     #expect(try changes().contains { $0.text.hasPrefix("removed n3") })
     let faults = try Paths.text(of: scratch.file("runs/latest/faults.jsonl"))

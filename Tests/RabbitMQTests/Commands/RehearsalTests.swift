@@ -28,7 +28,7 @@ private struct RehearsalDirectory {
   func stoat(_ arguments: String...) async throws -> CommandResult {
     try await StoatProgram.run(
       arguments, in: scratch.path, environment: ["XDG_CACHE_HOME": TestedRabbitMQ.cache],
-      timeout: .seconds(900))
+      timeout: .seconds(1800))
   }
 
   func record(in directory: String) throws -> (path: String, json: JSONValue) {

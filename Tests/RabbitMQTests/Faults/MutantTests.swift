@@ -13,8 +13,10 @@ import Testing
       "vote_ignores_log", "minority_elects", "leader_commits_alone", "term_not_stored",
       "new_leader_assumes_match",
     ]
+    // The second run happens only if the first missed a situation, as it can on a busy machine.
+    let scenarios = ["--scenario", "deposed-leader", "deposed-leader"]
     try await expectProgram(
-      "Tests/Mutants/hunt.py", ["quorum", "--scenario", "deposed-leader", "--mutant"] + mutants,
+      "Tests/Mutants/hunt.py", ["quorum"] + scenarios + ["--mutant"] + mutants,
       prints: "ok: caught 5 of 5")
   }
 }

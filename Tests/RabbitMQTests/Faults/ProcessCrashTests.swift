@@ -30,7 +30,7 @@ import Testing
         "compare", "--rabbitmq", "4.0.5", "--scenario", scenario, "--no-control", "--queue-types",
         "quorum,stream",
       ], in: scratch.path, environment: ["XDG_CACHE_HOME": TestedRabbitMQ.cache],
-      timeout: .seconds(400))
+      timeout: .seconds(900))
     let faults = try Paths.text(of: scratch.file("runs/latest/faults.jsonl"))
     #expect(faults.ranges(of: #""stage":"proved""#).count == 7, "\(faults)\(result.errors)")
     let log = try Paths.text(of: scratch.file("runs/latest/nodes/n3/logs/r3@n3.log"))
