@@ -25,6 +25,9 @@ package struct RunExecutor: Sendable {
   let watch: @Sendable (RunSignal) -> Void
   /// Whether an operator outside the plan restarts the losing side of a split brain after the load.
   package var hasOperator = false
+  /// Whether steps keep their planned times when an earlier one is late. Stored seeds of the
+  /// simulator depend on that.
+  package var keepsPlannedTimes = false
   /// Nil if no queue drops messages, and on an attached cluster, where Stoat uses no exchange.
   package var witnesses: DropWitnessPlan?
   /// Takes the place of the plan's load and schedule; the load ends when it returns.
@@ -72,7 +75,6 @@ package struct RunExecutor: Sendable {
     clients: [ClientPlan], recorder: RunRecorder
   ) async throws -> RunOutcome {
     let (watch, changes) = (watch, changes)
-    let isSimulated = await system.describe().name == "simulated"
     let triggers = Triggers(plan.schedule, queues: plan.queueDescriptions)
     let traffic = TrafficWatch(plan, clients: clients)
     let recovery = RecoveryWatch(plan)
@@ -102,8 +104,7 @@ package struct RunExecutor: Sendable {
     try await pool.enter(.setup)
     try await pool.start()
     let faults = FaultState(plan.schedule)
-    if isSimulated {
-      // No machine is slow in the simulator, and its stored seeds depend on the planned times.
+    if keepsPlannedTimes {
       for step in plan.schedule.steps { faults.update { $0[step.id]?.note(lateness: .zero) } }
     }
     let phases = RunPhases(

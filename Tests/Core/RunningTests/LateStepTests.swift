@@ -12,8 +12,10 @@ import VirtualWorld
   /// When each step began, and how long the load was, in whole seconds.
   private func times(_ steps: [(Int, Fault)], _ script: Script) throws -> (steps: [Int], load: Int)
   {
-    let plan = RunSamples.plan(
+    var plan = RunSamples.plan(
       steps.map { (at: Duration.seconds($0), fault: $1) }, load: .seconds(12))
+    // Later versions also extend the load for clients that are stuck.
+    plan.generatorVersion = 2
     let history = try VirtualRun(plan, script: script).run().history
     let start = try #require(history.began(.load))
     let began = try steps.indices.map {
@@ -24,11 +26,12 @@ import VirtualWorld
   }
 
   @Test func aSlowInjectionDelaysTheRest() throws {
-    let found = try times(
-      [(2, .kill(n1)), (3, .pause(n2)), (5, .resume(n2)), (6, .start(n1))],
-      .with { $0.dying = .seconds(20) })
-    #expect(found.steps == [2, 23, 25, 26])
-    #expect(found.load >= 32)
+    let steps: [(Int, Fault)] = [
+      (2, .kill(n1)), (3, .pause(n2)), (5, .resume(n2)), (6, .start(n1)),
+    ]
+    let late = try times(steps, .with { $0.dying = .seconds(20) })
+    #expect(late.steps == [2, 23, 25, 26])
+    #expect(late.load == 32)
   }
 
   @Test func aSlowSearchForTheTargetDelaysTheRest() throws {

@@ -102,6 +102,7 @@ package struct SimulatedRun {
         }
       })
     runner.hasOperator = system.hasMirroredQueues
+    runner.keepsPlannedTimes = true
     let clients = try plan.requireClients()
     let header = runner.header(origin: 0, clients: clients, system: "simulated 1")
     let recorder = RunRecorder(memory)
