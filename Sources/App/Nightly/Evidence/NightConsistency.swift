@@ -153,7 +153,12 @@ struct NightConsistency {
     let computed = tracker.add(night).json
     var keys = Self.summaryKeys.filter { stored[$0] != computed[$0] }
     if Self.findings(in: stored) != Self.findings(in: computed) { keys.append("findings") }
-    keys += ["comparison", "replication"].filter { stored[$0] != nil && stored[$0] != computed[$0] }
+    if let comparison = stored["comparison"], comparison != computed["comparison"] {
+      keys.append("comparison")
+    }
+    if let rules = Self.exercisedRules(in: stored), rules != Self.exercisedRules(in: computed) {
+      keys.append("replication")
+    }
     if keys.isEmpty {
       add(.passed, "\(name): the result, cells, runs and findings follow from the records")
     } else {
@@ -161,6 +166,16 @@ struct NightConsistency {
     }
     add(.note, "statuses such as new or intermittent depend on earlier nights; not rechecked")
     add(.note, "summary.md, junit.xml and index.html are checked only by their digests")
+  }
+
+  /// By version. The other rules are left out, because a later release knows more of them.
+  private static func exercisedRules(in summary: JSONValue) -> [[JSONValue?]]? {
+    guard let replication = summary["replication"] else { return nil }
+    guard case .array(let versions) = replication else { return [[replication]] }
+    return versions.map { version in
+      guard case .array(let rules)? = version["rules"]?["items"] else { return [version] }
+      return [version["system"], version["left_out"]] + rules.filter { $0["queues"] != .integer(0) }
+    }
   }
 
   /// The findings that were seen in the night itself, sorted.

@@ -106,6 +106,7 @@ struct NightEvidenceTests {
     case addedRun = "runs/copy: has results, but no finished record"
     case history = "runs/cell-1: history.stoat: changed"
     case plan = "summary.json: differs from the plan and the records"
+    case claimedRule = "summary.json: differs from the plan and the records in replication"
   }
 
   @Test(.needs(.time), arguments: Edit.allCases)
@@ -125,6 +126,10 @@ struct NightEvidenceTests {
       var plan = night.plan
       plan.runs.append(PlannedRun(cell: record.run.cell, seed: 2, purpose: .fresh, round: 1))
       try store.save(plan)
+    case .claimedRule:
+      let summary = try #require(LocalHost().readText(path + "/summary.json"))
+      let claim = #""replication": [{"rules": {"items": [{"rule": "one-vote", "queues": 3}]}}]"#
+      try write("summary.json", text: summary.replacing(#""replication": []"#, with: claim))
     }
     try writeManifest()
     let failures = texts(.failed)
