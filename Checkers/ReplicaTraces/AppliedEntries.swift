@@ -10,7 +10,7 @@ struct AppliedEntries: Sendable {
   private var entries: [String: [AppliedEntry]] = [:]
 
   private var events: [String: [RaftEvent]] = [:]
-  private(set) var recordsEvents = false
+  private var recordsEvents = false
 
   init(_ traces: ReplicaTraces) {
     for (node, bytes) in traces.files {
@@ -26,15 +26,17 @@ struct AppliedEntries: Sendable {
 
   var isEmpty: Bool { entries.isEmpty }
 
-  /// Whether a kind of event is missing that every run with replicas has. An unknown release may
-  /// lack a traced function.
-  var lacksEvents: Bool {
-    // order-free: a set
-    let all = events.values.joined()
-    let needsVotes = all.contains { $0.kind == .leader && $0.members.count > 1 }
+  /// Whether a queue lacks events that every replicated queue has. An unknown release may lack a
+  /// traced function.
+  func lacksEvents(of queue: String) -> Bool {
+    guard recordsEvents else { return false }
+    let own = events(of: queue)
+    let elections = own.filter { $0.kind == .leader }
+    let needsVotes = elections.contains { $0.members.count > 1 }
     let expected: [RaftEvent.Kind] =
       [.recover, .leader, .commit] + (needsVotes ? [.voteRequest, .voted] : [])
-    return recordsEvents && !Set(all.map(\.kind)).isSuperset(of: expected)
+    return !Set(own.map(\.kind)).isSuperset(of: expected)
+      || elections.contains { $0.support == nil }
   }
 
   /// Those of all the queue's logs.
@@ -117,7 +119,7 @@ private struct TraceReader {
     guard let event = RaftEvent(Array(fields.dropFirst(3)), on: node), let queue = fields[2].number,
       queue < queues.count
     else { return position = .afterMalformedLine }
-    ledTerms[queue] = event.kind == .leader || event.kind == .commit ? event.term : nil
+    ledTerms[queue] = [.leader, .commit, .change].contains(event.kind) ? event.term : nil
     // After a gap, two lines in a row need not be two events in a row.
     if gap == nil { events.append((queues[queue], event)) }
   }

@@ -10,6 +10,8 @@ struct RaftEvent: Sendable {
     case preVoteRequest = "pre_vote_request"
     case voteRequest = "vote_request"
     case staleLeader = "stale_leader"
+    /// It leads, and is about to append a change of the members.
+    case change
   }
 
   /// The end of a log. Raft calls the greater of two more up to date.
@@ -78,8 +80,25 @@ struct RaftEvent: Sendable {
   }
 
   /// How many further voters had acked a committed index, but with an entry of an earlier term.
-  var outdatedAcks: Int { details.count == 3 ? Int(UInt16(details[2]) ?? 0) : 0 }
+  var outdatedAcks: Int { kind == .commit ? count(at: 2) : 0 }
+
+  /// How many non-voters had acked an entry that was not committed yet.
+  var nonVotersAhead: Int { kind == .commit ? count(at: 3) : 0 }
+
+  /// The entry of the change before this one.
+  var previousChange: Position? {
+    let numbers = details.compactMap { Int($0) }
+    return kind == .change && numbers.count == 2
+      ? Position(index: numbers[0], term: numbers[1]) : nil
+  }
+
+  /// Whether messages waited for redelivery when the replica took its role.
+  var hasRequeued: Bool { (kind == .recover || kind == .follower) && count(at: 0) > 0 }
 
   /// Whether a replica starts without data, as a new member does.
   var isBlankStart: Bool { kind == .recover && term == 0 && last.index == 0 }
+
+  private func count(at place: Int) -> Int {
+    place < details.count ? Int(UInt32(details[place]) ?? 0) : 0
+  }
 }

@@ -26,6 +26,9 @@ struct RaftSafety {
     for event in events where event.kind == .commit {
       checkCommit(event, after: trace?.elections ?? [])
     }
+    for event in events where event.kind == .change {
+      checkChange(event, after: trace?.elections ?? [])
+    }
     for event in events where event.kind == .leader {
       guard let votes = event.support, votes.count * 2 <= votes.voters else { continue }
       add(
@@ -103,6 +106,21 @@ struct RaftSafety {
         (copies.count + commit.outdatedAcks) * 2 > copies.voters ? .outdatedAck : .minorityCommit,
         commit,
         "\(committed) when \(copies.count) of \(copies.voters) voters had reported it as written")
+    }
+  }
+
+  /// Two changes that are pending together can leave two majorities without a common member. A new
+  /// leader rules out its predecessors' changes by committing an entry of its own term.
+  private mutating func checkChange(_ change: RaftEvent, after elections: [RaftEvent]) {
+    let changed =
+      "changed the members in term \(change.term), at commit index \(change.commitIndex)"
+    let election = elections.first { $0.term == change.term && $0.node == change.node }
+    if let previous = change.previousChange, previous.term == change.term,
+      previous.index > change.commitIndex
+    {
+      add(.earlyChange, change, "\(changed), before the change at index \(previous.index)")
+    } else if let election, change.commitIndex <= election.last.index {
+      add(.earlyChange, change, "\(changed), before any entry of that term")
     }
   }
 

@@ -20,8 +20,10 @@ struct RaftSituations {
     case .durableCommit: onlySyncedCopy
     case .snapshotInstall:
       trace.installs.first.map { "\($0.node) installed a snapshot at index \($0.appliedIndex)" }
-    case .snapshotUnacked: snapshotWithUnacked
+    case .snapshotUnacked: restoredSnapshot(with: "unacked", \.hasUnacked)
+    case .snapshotRequeued: restoredSnapshot(with: "requeued", \.hasRequeued)
     case .changedMembers: electionAfterChange
+    case .nonVoter: nonVoterAhead
     case .duplicateResend: resend(acceptedIs: <, "as a duplicate of")
     case .publishGap: resend(acceptedIs: >, "after a gap, and resent at")
     case .lostConsumer:
@@ -111,11 +113,18 @@ struct RaftSituations {
     return nil
   }
 
-  private var snapshotWithUnacked: String? {
+  private func restoredSnapshot(with kind: String, _ hasMessages: (RaftEvent) -> Bool) -> String? {
     let restored =
       trace.installs + trace.events.filter { $0.kind == .recover && $0.appliedIndex > 0 }
-    return restored.first(where: \.hasUnacked).map {
-      "\($0.node) restored a snapshot of index \($0.appliedIndex) that had unacked messages"
+    return restored.first(where: hasMessages).map {
+      "\($0.node) restored a snapshot of index \($0.appliedIndex) that had \(kind) messages"
+    }
+  }
+
+  private var nonVoterAhead: String? {
+    trace.events.first { $0.nonVotersAhead > 0 }.map {
+      "a non-voter acked entries before \($0.node) committed index \($0.commitIndex) in term "
+        + "\($0.term)"
     }
   }
 

@@ -34,7 +34,6 @@ package struct StateMachineSafety: Checker {
   package mutating func conclude() -> CheckerReport {
     var report = CheckerReport(findings: [], measures: [])
     guard let applied = criteria.traces.map(AppliedEntries.init) else { return report }
-    let lacksEvents = applied.lacksEvents
     for queue in header.queues where Guarantee.stateMachineSafety.applies(to: queue) {
       let logs = applied.logs(of: queue.name)
       let comparisons = logs.map(LogComparison.init)
@@ -52,11 +51,8 @@ package struct StateMachineSafety: Checker {
         replica.queue == queue.name && !logs.joined().contains { $0.node == replica.node }
       }.map { "the trace of \($0.node) has no entry of its replica" }
       let replicas = comparisons.map(\.replicaCount).max() ?? 0
-      let leaders = applied.events(of: queue.name).filter { $0.kind == .leader }
-      let lacksVotes =
-        applied.recordsEvents && (leaders.isEmpty || leaders.contains { $0.support == nil })
-      let blind =
-        replicas > 1 && (lacksEvents || lacksVotes) ? "the traces lack elections or commits" : nil
+      let lacksEvents = replicas > 1 && applied.lacksEvents(of: queue.name)
+      let blind = lacksEvents ? "the traces lack elections or commits" : nil
       let doubt = applied.gap ?? (applied.isEmpty ? "the traces have no entry" : untraced ?? blind)
       report.findings.append(
         vacuity.finding(

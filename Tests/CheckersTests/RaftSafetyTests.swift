@@ -12,7 +12,9 @@ import Testing
   }
 
   /// The trace of a node, from lines with spaces for tabs and `-` for an empty field.
-  private func trace(_ lines: String...) -> String {
+  private func trace(_ lines: String...) -> String { trace(lines) }
+
+  private func trace(_ lines: [String]) -> String {
     let numbered = (["queue 0 / quorum"] + lines + ["end"]).enumerated().map { "\($0) \($1)\n" }
     return ("stoat-trace 2\n" + numbered.joined()).replacing(" -", with: " ").replacing(
       " ", with: "\t")
@@ -79,6 +81,21 @@ import Testing
       try finding([node, node, node]).judgement == .unknown("the traces lack elections or commits"))
   }
 
+  /// The trace of another queue has every kind of event.
+  @Test(arguments: ["none", "recover", "vote_request", "voted", "leader", "commit"])
+  func eachQueueNeedsItsOwnEvents(missing: String) throws {
+    let events = [
+      "recover 1 0 - 0 0 0 0 0 n1,n2,n3 0", "vote_request 2 1 - 0 0 0 0 0 n1,n2,n3 n2,1,0,0",
+      "voted 3 1 n2 0 0 0 0 0 n1,n2,n3 -", "leader 4 2 n1 0 0 0 0 0 n1,n2,n3 2,3",
+      "commit 5 2 n1 0 0 1 0 0 n1,n2,n3 2,3,0,0",
+    ]
+    let entry = "other 0 1 2 1 1 1 - {noop}"
+    let own = events.filter { !$0.hasPrefix(missing + " ") }.map { "raft 0 \($0) ." }
+    let leader = trace(["queue 1 / other"] + events.map { "raft 1 \($0) ." } + own + [entry])
+    let found = try finding([leader, trace(entry), trace(entry)]).judgement
+    #expect(found == (missing == "none" ? .held : .unknown("the traces lack elections or commits")))
+  }
+
   @Test func aQueueThatWasDeclaredAgainStillNeedsMajorities() throws {
     let leader = trace(
       "other 0 1 1 1 1 1 - {noop}", "raft 0 commit 8 1 n1 0 0 1 0 0 n1,n2,n3 1,3 .",
@@ -104,6 +121,21 @@ import Testing
 
   @Test(
     arguments: [
+      ("recover 1 2 - 9 1 7 7 0 n1,n2,n3 4", [.snapshotRequeued]),
+      ("recover 1 2 - 9 1 7 7 50 n1,n2,n3 0", [.snapshotUnacked]),
+      ("recover 1 2 - 9 1 7 7 0 n1,n2,n3 -", []), ("follower 1 2 - 9 1 7 7 0 n1,n2,n3 4", []),
+      ("commit 8 2 n1 0 0 9 8 0 n1,n2,n3 2,2,0,1", [.nonVoter]),
+      ("commit 8 2 n1 0 0 9 8 0 n1,n2,n3 2,2,0,0", []),
+    ] as [(String, [ReplicationRule])])
+  func anEventExercisesARuleOnlyWithItsEvidence(event: String, rules: [ReplicationRule]) {
+    let replica = trace("raft 0 \(event) .")
+    let found = TraceEvidence(traces([replica, trace(), trace()])).situations(of: "quorum")
+    #expect(Array(found.keys) == rules)
+  }
+
+  @Test(
+    arguments: [
+      ("1,3,1,0", [.outdatedAck]), ("1,2,0,1", [.minorityCommit]),
       ("1,3,1", [.outdatedAck]), ("1,3,0", [.minorityCommit]), ("1,5,1", [.minorityCommit]),
       ("2,3,1", []),
     ] as [(String, Set<RaftFailure>)])
@@ -160,6 +192,19 @@ import Testing
       "raft 0 leader 1 2 n1 9 1 9 9 0 n1,n2,n3 2,3 .",
       "raft 0 \(event) 2 2 - 9 1 9 9 0 n1,n2,n3 - .")
     #expect(try failures([leader, trace(), trace()]) == [.forgottenVote])
+  }
+
+  /// The leader's term began after index 9.
+  @Test(
+    arguments: [
+      (10, "4,1", false), (12, "12,2", false), (11, "12,2", true), (9, "4,1", true),
+      (10, "12,1", false),
+    ])
+  func aChangeOfMembersWaitsForCommits(commit: Int, previous: String, isEarly: Bool) throws {
+    let leader = trace(
+      "raft 0 leader 1 2 n1 9 1 9 9 0 n1,n2,n3 2,3 .",
+      "raft 0 change 2 2 n1 14 2 \(commit) \(commit) 0 n1,n2,n3 \(previous) .")
+    #expect(try failures([leader, trace(), trace()]) == (isEarly ? [.earlyChange] : []))
   }
 
   @Test(arguments: ["n2,n3", "n1,n2,n3"]) func aLeaderHasTheMembersOfItsLog(members: String) throws

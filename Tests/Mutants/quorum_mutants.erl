@@ -121,6 +121,11 @@ snapshot_lacks_publishers() -> {ra_server, checkpoint, 3}.
 snapshot_lacks_publishers(Original, [Index, Queue, State]) ->
     Original(Index, changed(Queue, with(rabbit_fifo, enqueuers, #{}, Queue)), State).
 
+snapshot_lacks_requeued() -> {ra_server, checkpoint, 3}.
+snapshot_lacks_requeued(Original, [Index, Queue, State]) ->
+    changed(lqueue:len(field(rabbit_fifo, returns, Queue)), 0),
+    Original(Index, with(rabbit_fifo, returns, lqueue:new(), Queue), State).
+
 install_keeps_old_state() -> {ra_server, handle_receive_snapshot, 2}.
 install_keeps_old_state(Original, [Request, #{machine_state := Old} = State]) ->
     {Role, #{machine_state := New} = Next, Effects} = Original(Request, State),
@@ -142,6 +147,11 @@ restart_forgets_members() -> {ra_server, recover, 1}.
 restart_forgets_members(Original, [#{cluster := Initial} = State]) ->
     #{cluster := Recovered} = Next = Original(State),
     Next#{cluster := changed(Recovered, Initial)}.
+
+counts_non_voters() -> {ra_server, match_indexes, 1}.
+counts_non_voters(Original, [#{cluster := Cluster} = State]) ->
+    Voters = maps:map(fun(_, Member) -> maps:remove(voter_status, Member) end, Cluster),
+    changed(Original(State), Original(State#{cluster := Voters})).
 
 overlapping_member_changes() -> {ra_server, append_log_leader, 3}.
 overlapping_member_changes(Original, [{Type, _, _, _} = Command,
@@ -185,6 +195,9 @@ lost_consumer_acks() -> {rabbit_fifo, return_one, 8}.
 lost_consumer_acks(_, [Meta, Id, _, true, _, Queue, Effects, Key]) ->
     #{Key := Consumer} = field(rabbit_fifo, consumers, Queue),
     hit({rabbit_fifo:complete(Meta, Key, [Id], Consumer, Queue), Effects}).
+
+nack_acks() -> {rabbit_fifo, apply, 3}.
+nack_acks(Original, [Meta, {return, Key, Ids}, Queue]) -> Original(Meta, hit({settle, Key, Ids}), Queue).
 
 requeue_sets_no_flag() -> {rabbit_fifo, return_all, 6}.
 requeue_sets_no_flag(Original, Arguments) ->

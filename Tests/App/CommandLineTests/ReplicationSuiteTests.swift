@@ -27,6 +27,11 @@ import Testing
     #expect(ScenarioLibrary.suite.allSatisfy(text.contains), "\(text)")
   }
 
+  @Test func theMutantsMeetEveryScenario() throws {
+    let script = try #require(LocalHost().readText(ProjectFiles.root + "/Tests/Mutants/hunt.py"))
+    #expect(ScenarioLibrary.suite.filter { !script.contains("\"\($0)\"") } == [])
+  }
+
   @Test func aNightSaysWhatItExercisedAndWhatItLeftOut() async throws {
     try scratch.write(
       "n.yaml",
@@ -35,7 +40,7 @@ import Testing
     )
     let text = try await stoat("nightly n.yaml --store nights", exits: 0)
     #expect(
-      text.contains("Exercised 2 of 17") && text.contains("Left out deposed-leader, split-vote"),
+      text.contains("Exercised 2 of 19") && text.contains("Left out deposed-leader, split-vote"),
       "\(text)")
     for file in ["latest/summary.md", "index.html"] {
       let page = LocalHost().readText(scratch.file("nights/" + file))
@@ -64,7 +69,8 @@ import Testing
     #expect(try await stoat(line, exits: 64).contains(fact))
   }
 
-  /// In one of its queues, followers voted without comparing the terms of the logs.
+  /// In one of its queues, followers voted without comparing the terms of the logs. Its summary
+  /// lists fewer rules than there are today.
   @Test func aStoredNightKeepsItsRulesAndItsFailure() async throws {
     let bundle = ProjectFiles.root + "/Tests/Fixtures/replication-1.tar.gz"
     _ = try await stoat("verify " + bundle, exits: 0)

@@ -83,8 +83,8 @@ extension ScenarioLibrary {
     """,
     """
     name: snapshot-unacked
-    summary: Take snapshots over unacked messages, then requeue them, send a snapshot and restart.
-    exercises: [snapshot-install, snapshot-unacked, lost-consumer]
+    summary: Take snapshots over unacked and requeued messages, then send a snapshot and restart.
+    exercises: [snapshot-install, snapshot-unacked, snapshot-requeued, lost-consumer]
     nodes: 4
     workload: {name: queue, set: {publish-interval: 250ms, prefetch: 12, hold: 1500ms}}
     queues: 3
@@ -95,29 +95,51 @@ extension ScenarioLibrary {
       - {at: 4s..5s, fault: kill, target: n3}
       # n3 will learn of this change only from the snapshot.
       - {after: 2s, fault: remove-member, target: n4}
-      # n2's consumers hold their messages while n1's work past the checkpoint.
-      - {when: step 1 proved, delay: 2s, within: 90s, fault: cut-clients, target: n2}
-      - {after: 1s, fault: checkpoint, target: [n1, n2]}
-      - {when: step 3 proved, delay: 3s, within: 120s, fault: reset-clients, target: n2}
+      # n2's consumers use up their credit, so the messages of the others stay requeued.
+      - {when: step 1 proved, delay: 1s, within: 90s, fault: cut-clients, target: n2}
+      - {after: 4s, fault: cut-clients, target: [n1, n4]}
+      - {after: 300ms, fault: reset-clients, target: [n1, n4]}
+      - {after: 700ms, fault: checkpoint, target: [n1, n2]}
+      # n2's consumers hold their messages while the others work past the checkpoint.
+      - {when: step 5 proved, within: 120s, fault: heal, step: 3}
+      - {after: 5s, fault: reset-clients, target: n2}
       - {after: 500ms, fault: heal}
       - {after: 5s, fault: start, target: n3}
-      - {when: step 6 proved, delay: 7s, within: 200s, fault: kill, target: n1}
-      - {after: 1s, fault: start, target: n1}
+      # n1 restarts from a checkpoint that it took while entries were in flight.
+      - when: step 9 proved
+        delay: 5s
+        within: 200s
+        fault: slow-links
+        target: n1
+        conditions: {delay: 200ms}
+      - {after: 2s, fault: checkpoint, target: n1}
+      - {when: step 11 proved, delay: 2s, within: 220s, fault: kill, target: n1}
+      - {after: 500ms, fault: heal}
+      - {after: 500ms, fault: start, target: n1}
     """,
     """
     name: changed-members
-    summary: Shrink the queues to two members, elect leaders among those, and grow them again.
-    exercises: [changed-members]
-    workload: {name: queue, set: {publish-interval: 250ms, prefetch: 2, hold: 300ms}}
+    summary: Add a member that outruns a voter, then shrink to two members and crash both.
+    exercises: [changed-members, non-voter]
+    workload:
+      name: requeue
+      set: {publish-interval: 250ms, consumers-per-node: 1, prefetch: 3, hold: 300ms}
     queues: 3
     claim-liveness: true
     deadlines: {drain: 25s}
     tail: 5s
     steps:
-      - {at: 4s..5s, fault: remove-member, target: n1}
-      - {when: step 0 proved, delay: 6s, within: 90s, fault: kill, target: [n2, n3]}
+      - {at: 3s..4s, fault: remove-member, target: n3}
+      - when: step 0 proved
+        within: 90s
+        fault: slow-links
+        target: n2
+        conditions: {delay: 350ms}
+      - {when: step 1 proved, within: 100s, fault: add-member, target: n3}
+      - {when: step 2 proved, delay: 1s, within: 150s, fault: heal}
+      - {after: 2s, fault: remove-member, target: n1}
+      - {when: step 4 proved, delay: 6s, within: 200s, fault: kill, target: [n2, n3]}
       - {after: 1s, fault: start, target: [n2, n3]}
-      - {when: step 2 proved, delay: 3s, within: 180s, fault: add-member, target: n1}
     """,
     """
     name: no-local-replica

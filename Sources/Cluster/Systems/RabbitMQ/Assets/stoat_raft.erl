@@ -4,7 +4,7 @@
 
 %% What an event shows of a replica. Commits are too frequent to copy the log, so their `log` is only
 %% the last index that it has written.
--record(replica, {term, vote, commit, applied, cluster, log, unacked_bytes}).
+-record(replica, {term, vote, commit, applied, cluster, log, unacked_bytes, requeued}).
 
 -define(STATE, '$1').
 
@@ -26,6 +26,10 @@ trace_calls() ->
     trace(ra_server, handle_candidate, [reply('$2', request_vote_result, voter)]),
     trace(ra_server, handle_leader, [reply({'$3', '$2'}, append_entries_reply, '$3')]),
     trace(ra_server, apply_to, [clause(['$2', ?STATE, '_'], IsCommit, commit, ?STATE)]),
+    %% A change without a sender is an operator's forced shrink.
+    trace(ra_server, append_cluster_change,
+          [clause(['_', '$2', '_', ?STATE, '_'], [{'=/=', '$2', undefined}],
+                  {{change, key(cluster_index_term, ?STATE)}}, ?STATE)]),
     trace(ra_server_proc, handle_effect,
           [clause(['_', {reply, {request_vote_result, '_', true}}, '_', ?STATE, '_'], [], voted, Inner)]),
     trace(ra_server_proc, terminate, [clause(['$2', '_', ?STATE], IsCrash, {{exit, '$2'}}, Inner)]).
@@ -42,6 +46,7 @@ clause(Head, Guards, Event, State) ->
     Replica = #replica{term = key(current_term, State), vote = key(voted_for, State),
                        commit = key(commit_index, State), applied = key(last_applied, State),
                        cluster = key(cluster, State), unacked_bytes = {element, 14, Queue},
+                       requeued = {element, 1, {element, 5, Queue}},
                        log = if Event =:= commit -> last_written(State); true -> key(log, State) end},
     clause(Head, Guards, Event, State, {Replica}).
 
@@ -73,10 +78,13 @@ fields({commit, #replica{term = Term, commit = Index, log = Own} = Replica}, #{c
     Peers = [Id || {_, Node} = Id <- voters(Replica), Node =/= node()],
     Holders = [Id || Id <- Peers, maps:get({Id, Term}, Seen, 0) >= Index],
     Outdated = [Id || Id <- Peers -- Holders, maps:get({outdated, Id, Term}, Seen, 0) >= Index],
-    Copies = [length([self || Own >= Index] ++ Holders), 1 + length(Peers), length(Outdated)],
+    NonVoters = maps:keys(Replica#replica.cluster) -- voters(Replica),
+    Ahead = [Id || Id <- NonVoters, maps:get({Id, Term}, Seen, 0) > Last],
+    Copies = [length([self || Own >= Index] ++ Holders), 1 + length(Peers), length(Outdated), length(Ahead)],
     once(commit, Copies, Replica, Seen#{commit := Index});
 fields({commit, _}, Seen) -> {none, Seen};
 fields({{stale, Term, Leader}, Replica}, Seen) -> once(stale_leader, [Leader, Term], Replica, Seen);
+fields({{change, {Index, Term}}, Replica}, Seen) -> {line(change, [Index, Term], Replica), Seen};
 fields({{exit, {shutdown, _}}, _}, Seen) -> {none, Seen};
 fields({{exit, Reason}, Replica}, Seen) -> {line(crashed, [cause(Reason)], Replica), Seen};
 fields({{pre_vote_rpc, _, _, Term, _, Candidate, Index, LastTerm}, Replica}, Seen) ->
@@ -86,6 +94,9 @@ fields({{request_vote_rpc, Term, Candidate, Index, LastTerm}, Replica}, Seen) ->
 fields({leader, #replica{term = Term, commit = Index} = Replica}, Seen) ->
     Details = case Seen of #{{votes, Term} := Votes} -> [Votes, length(voters(Replica))]; _ -> [] end,
     {line(leader, Details, Replica), Seen#{commit => Index}};
+fields({Role, #replica{requeued = Count} = Replica}, Seen)
+  when Role =:= recover orelse Role =:= follower, is_integer(Count) ->
+    {line(Role, [Count], Replica), Seen};
 fields({Event, Replica}, Seen) when is_atom(Event) -> {line(Event, [], Replica), Seen}.
 
 %% Majorities are counted from the replies, not from the leader's own records. A follower's index
