@@ -21,9 +21,10 @@ HERE = Path(__file__).resolve().parent
 VERSIONS = {"quorum": "4.2.5", "mirrored": "3.13.7"}
 # The unmodified release can fail in this way.
 KNOWN_BUG = "outdated-ack, state-machine-safety"
-# The larger clusters come last, when few queues are left.
+# The first run has every mutant and can saturate two cores, so it is the one that depends least on
+# timing. The larger clusters come last, when few queues are left.
 SUITE = [
-    "changed-members", "failovers", "deposed-leader", "unsynced-majority", "snapshot-unacked", "no-local-replica",
+    "failovers", "deposed-leader", "changed-members", "unsynced-majority", "snapshot-unacked", "no-local-replica",
     "split-vote",
 ]
 
