@@ -79,7 +79,7 @@ test-build: bootstrap-tests
 	$(BUILD) --build-tests
 	@scripts/build/note-digest $(STOAT) .build/release/prompt-stoat .build/release/*.xctest
 
-# The tables of docs/results.md, and the controller killed in the middle of each fault, our own
+# The tables of docs/reference/results.md, and the controller killed in the middle of each fault, our own
 # broker through 20,000 seeds: some hours.
 soak: test-build
 	@scripts/bootstrap --soak

@@ -6,7 +6,7 @@ package import Operations
 ///
 /// An operation is a publish that was invoked in the load phase; it succeeds when it is confirmed.
 /// Which messages were received is kept in two bits each, so that confirms of lost ones are known.
-/// Definitions are in docs/guarantees.md.
+/// Definitions are in docs/reference/guarantees.md.
 ///
 /// Idle periods of over one second end an outage.
 package struct Availability: Checker {

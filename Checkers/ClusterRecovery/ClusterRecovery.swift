@@ -6,7 +6,7 @@ package import Operations
 /// Checks that the cluster is whole at the end of a run, where its partition mode promises that.
 ///
 /// It needs the plan and the polls of the nodes. A late recovery is no violation. All queues get
-/// the same finding. O(n); definitions are in docs/guarantees.md.
+/// the same finding. O(n); definitions are in docs/reference/guarantees.md.
 ///
 /// A node that is down also gets the boot deadline. A recovery that needed a restart by Stoat gives
 /// unknown. Khepri is assumed with `--khepri` and from RabbitMQ 4.2 on.

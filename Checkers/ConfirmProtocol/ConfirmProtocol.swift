@@ -5,7 +5,7 @@ package import Operations
 /// Checks that the broker answers every publish of a confirming channel once and in the right form.
 ///
 /// A number that is never answered is a violation only where nothing excuses it. Definitions are in
-/// docs/guarantees.md.
+/// docs/reference/guarantees.md.
 ///
 /// A missing answer on a surviving session that is not a violation gives unknown, unless a
 /// disturbance preceded its deadline.

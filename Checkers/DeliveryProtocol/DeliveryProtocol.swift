@@ -4,8 +4,9 @@ package import Operations
 
 /// Judges whether what clients were sent keeps to the protocol, whatever the messages are.
 ///
-/// It is the sibling of `ConfirmProtocol`; definitions are in docs/guarantees.md. What breaks them
-/// is a finding of this guarantee alone: the other checkers go on with what is still sure.
+/// It is the sibling of `ConfirmProtocol`; definitions are in docs/reference/guarantees.md. What
+/// breaks them is a finding of this guarantee alone: the other checkers go on with what is still
+/// sure.
 package struct DeliveryProtocol: Checker {
   /// The name on the command line.
   package static let name = "delivery-protocol"

@@ -4,7 +4,7 @@ package import Operations
 
 /// Checks that a queue can be emptied, and proved empty, once the faults are over.
 ///
-/// The last attempt decides. Definitions are in docs/guarantees.md.
+/// The last attempt decides. Definitions are in docs/reference/guarantees.md.
 package struct EventualDrain: Checker {
   /// The name on the command line.
   package static let name = "eventual-drain"

@@ -4,8 +4,8 @@ package import Operations
 
 /// Follows every message from its publish to its last delivery and gives it one fate.
 ///
-/// Definitions are in docs/guarantees.md. It keeps 40 bytes a message, and as many for each queue
-/// from which it came as a dead letter.
+/// Definitions are in docs/reference/guarantees.md. It keeps 40 bytes a message, and as many for
+/// each queue from which it came as a dead letter.
 ///
 /// - A take is a dequeue without an ack. With M messages missing and K indeterminate takes, M - K
 ///   are lost; after an indeterminate drain, none is. An indeterminate get explains no loss,

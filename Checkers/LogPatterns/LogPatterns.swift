@@ -5,7 +5,7 @@ package import Operations
 /// Counts the lines of the nodes' logs that match a pattern of trouble.
 ///
 /// A line names no queue, and all queues share the brokers, so that each of them gets the same
-/// finding. Definitions are in docs/guarantees.md.
+/// finding. Definitions are in docs/reference/guarantees.md.
 package struct LogPatterns: Checker {
   /// The name on the command line.
   package static let name = "log-patterns"

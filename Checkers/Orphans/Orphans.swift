@@ -4,7 +4,7 @@ package import Operations
 
 /// Checks that what a queue counts as unacknowledged is in somebody's hands, once nothing moves.
 ///
-/// Definitions are in docs/guarantees.md.
+/// Definitions are in docs/reference/guarantees.md.
 package struct Orphans: Checker {
   /// The name on the command line.
   package static let name = "orphans"

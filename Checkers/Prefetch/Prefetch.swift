@@ -6,7 +6,7 @@ package import Operations
 ///
 /// The harness records a settlement when it hands it to the connection and a delivery when it
 /// arrives, so that what it counts as held is never more than what the broker had sent and not seen
-/// settled. Definitions are in docs/guarantees.md.
+/// settled. Definitions are in docs/reference/guarantees.md.
 ///
 /// The limits of consumers on one session add up, and gets do not count. Each further subscription
 /// on a channel adds its prefetch, because brokers differ in whether a reused tag counts the older

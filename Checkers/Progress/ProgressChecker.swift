@@ -6,7 +6,7 @@ package import Operations
 /// fault and while a minority of the nodes is down.
 ///
 /// It needs the plan and the polls of the nodes. O(n), plus one pass over the clients per second of
-/// the history. Definitions are in docs/guarantees.md.
+/// the history. Definitions are in docs/reference/guarantees.md.
 ///
 /// The symptoms, each for a whole deadline:
 ///

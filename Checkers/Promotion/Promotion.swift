@@ -4,7 +4,7 @@ package import Operations
 
 /// Checks that a mirrored queue that has lost its leader is led by the oldest mirror that is left.
 ///
-/// Definitions are in docs/guarantees.md.
+/// Definitions are in docs/reference/guarantees.md.
 ///
 /// If a partition or a policy change outdated the list of mirrors, another choice gives unknown.
 package struct Promotion: Checker {

@@ -4,8 +4,8 @@ package import Operations
 
 /// Judges what happened to messages that were given back, lost with a session or asked for in vain.
 ///
-/// Definitions are in docs/guarantees.md. It keeps about 40 bytes a message and 48 a delivery, and
-/// judges them at the end in O(n log n).
+/// Definitions are in docs/reference/guarantees.md. It keeps about 40 bytes a message and 48 a
+/// delivery, and judges them at the end in O(n log n).
 package struct Redelivery: Checker {
   /// The name on the command line.
   package static let name = "redelivery"

@@ -5,7 +5,7 @@ package import Operations
 /// Checks that all replicas of a queue hold the same number of messages once nothing moves.
 ///
 /// A history says that in the proof of emptiness, or in the counts that stood in its way.
-/// Definitions are in docs/guarantees.md.
+/// Definitions are in docs/reference/guarantees.md.
 package struct ReplicaAgreement: Checker {
   /// The name on the command line.
   package static let name = "replica-agreement"

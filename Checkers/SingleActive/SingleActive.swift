@@ -7,7 +7,8 @@ package import Operations
 /// AMQP 0-9-1 does not tell a consumer whether it is active, and the previous consumer may still
 /// receive and hold what was sent to it before a handover. So the only evidence is deliveries that
 /// alternate between two consumers, each sent after the previous one arrived. The checker takes
-/// linear time, and keeps an entry for each message of such a queue. See docs/guarantees.md.
+/// linear time, and keeps an entry for each message of such a queue. See
+/// docs/reference/guarantees.md.
 ///
 /// The count of switches restarts whenever a consumer subscribes, a fault begins or a failure is
 /// observed. Fewer than 3 are allowed until a node fault, because a consumer of higher priority

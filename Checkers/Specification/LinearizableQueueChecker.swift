@@ -2,7 +2,8 @@ import Environment
 package import Harness
 package import Operations
 
-/// Checks each queue against `QueueSpecification`; docs/guarantees.md has the assumptions.
+/// Checks each queue against `QueueSpecification`; docs/reference/guarantees.md has the
+/// assumptions.
 ///
 /// A history whose dequeues need no ack, as Jepsen's, has no sessions or flags to reason about, and
 /// goes to `PolledQueueChecker` instead.

@@ -75,9 +75,9 @@ struct ArchitectureTests {
     }
   }
 
-  @Test("docs/architecture.md says what each module is for")
+  @Test("docs/contributing/architecture.md says what each module is for")
   func modulesAreDocumented() throws {
-    let page = try #require(Checkout.text("docs/architecture.md"))
+    let page = try #require(Checkout.text("docs/contributing/architecture.md"))
     let table = try #require(page.split(separator: "\n## Modules\n").last)
     let modules = manifest.targets.filter {
       $0.kind != .c && !$0.path.hasPrefix("Tests/") && !$0.path.hasPrefix("Examples/")

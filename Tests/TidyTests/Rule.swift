@@ -96,7 +96,7 @@ struct Tidiness {
   func looksAtEverything() {
     let wanted: Set = [
       "Package.swift", "Makefile", "README.md", ".ci/run", "scripts/bootstrap",
-      "docs/architecture.md", "Tests/TidyTests/Rule.swift",
+      "docs/contributing/architecture.md", "Tests/TidyTests/Rule.swift",
     ]
     let missing = wanted.subtracting(Checkout.texts.map(\.path))
     #expect(missing.sorted() == [])

@@ -1,5 +1,5 @@
 # Runs a night in four shards on GitHub Actions, and keeps the merged store in the cache.
-# Save it as .github/workflows/nightly.yml beside a nightly.yaml; see ../nightly.md.
+# Save it as .github/workflows/nightly.yml beside a nightly.yaml; see ../guides/nightly.md.
 name: nightly
 on:
   schedule:

@@ -1,5 +1,5 @@
 """Which deliveries overtook messages that were ahead of theirs, and surely ready all the time in
-which they can have been sent; see requeue-position in docs/guarantees.md.
+which they can have been sent; see requeue-position in docs/reference/guarantees.md.
 """
 
 from bisect import bisect_left

@@ -5,7 +5,7 @@
 import StoatCLI
 @_exported public import Workloads
 
-/// The entry point of a program that extends Stoat. docs/extending.md describes the API.
+/// The entry point of a program that extends Stoat. docs/guides/extending.md describes the API.
 public enum Stoat {
   /// Runs the `stoat` command line, with these workloads and checkers after the built-in ones.
   ///

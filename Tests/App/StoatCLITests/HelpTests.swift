@@ -118,8 +118,8 @@ import Testing
 
   @Test func theGeneratedPageIsCurrent() async throws {
     let page = try await StoatProgram.run(["help", "--markdown"]).output
-    let isCurrent = try page == ProjectFiles.text("docs/tables.md")
-    #expect(isCurrent, "run: stoat help --markdown > docs/tables.md")
+    let isCurrent = try page == ProjectFiles.text("docs/reference/tables.md")
+    #expect(isCurrent, "run: stoat help --markdown > docs/reference/tables.md")
   }
 
   @Test(arguments: ["--queue-types"])

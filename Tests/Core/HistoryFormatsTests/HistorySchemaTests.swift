@@ -55,7 +55,7 @@ import Testing
 
   /// So are the examples of the page that explains them, which has one of every kind.
   @Test func documentedLinesAreValid() throws {
-    let page = try ProjectFiles.text("docs/reference.md")
+    let page = try ProjectFiles.text("docs/reference/histories.md")
     let lines = page.split(separator: "\n").filter { $0.hasPrefix("    {\"at\":") }
     let values = try lines.map { try JSONValue(parsing: $0.utf8) }
     for value in values { #expect(try validator.accepts(value), "\(value.text())") }

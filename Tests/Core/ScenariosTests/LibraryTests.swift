@@ -135,9 +135,9 @@ import Workloads
   }
 
   @Test func theManualListsAllFaultsAndItsExampleCanBeRead() throws {
-    let faults = try Sample.document("tables.md")
+    let faults = try Sample.document("reference/tables.md")
     for kind in FaultKind.allCases { #expect(faults.contains("`\(kind.rawValue)`")) }
-    let page = try Sample.document("scenarios.md")
+    let page = try Sample.document("guides/scenarios.md")
     let begin = try #require(page.firstRange(of: "```yaml\n")).upperBound
     let end = try #require(page[begin...].firstRange(of: "```")).lowerBound
     let example = try Scenario(yaml: String(page[begin..<end]), file: "scenarios.md")

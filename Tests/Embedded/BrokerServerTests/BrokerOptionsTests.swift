@@ -30,9 +30,9 @@ import Testing
     #expect(result.errors.contains(message), "\(result.errors)")
   }
 
-  /// docs/reference.md has a row for each: option, member of the file.
+  /// docs/reference/broker.md has a row for each: option, member of the file.
   @Test func `every setting is an option, in the file and in the docs`() async throws {
-    let rows = try ProjectFiles.text("docs/reference.md").split(separator: "\n")
+    let rows = try ProjectFiles.text("docs/reference/broker.md").split(separator: "\n")
       .drop { $0 != "## Running an embedded node" }.dropFirst().prefix { !$0.hasPrefix("#") }
       .filter { $0.hasPrefix("| `--") }.map { $0.split(separator: "`").map { String($0) } }
     try #require(rows.allSatisfy { $0.count > 3 })

@@ -2,7 +2,8 @@ import Checkers
 import Environment
 import Operations
 
-/// The definitions of docs/guarantees.md read off a whole history in memory, as slowly as it takes.
+/// The definitions of docs/reference/guarantees.md read off a whole history in memory, as slowly as
+/// it takes.
 ///
 /// It is written apart from the ledger: with dictionaries, several passes and no running state, so
 /// that the two agree only if both are right or both are wrong in the same way.

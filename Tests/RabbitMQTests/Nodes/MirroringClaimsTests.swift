@@ -10,8 +10,9 @@ import Testing
 @testable import Systems
 
 extension LiveClusterTests {
-  /// What textbooks say of clusters and mirrored queues, asked of a real one: see docs/results.md.
-  /// The tests run in source order; the last one kills a node and restarts it.
+  /// What textbooks say of clusters and mirrored queues, asked of a real one: see
+  /// docs/reference/results.md. The tests run in source order; the last one kills a node and
+  /// restarts it.
   @Suite(.serialized) struct MirroringClaimsTests {
     private let n1 = NodeID(1)
     private let n2 = NodeID(2)

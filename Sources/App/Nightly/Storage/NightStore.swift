@@ -7,7 +7,7 @@ import Store
 /// The directory that holds nights: their plans, run records and run directories.
 ///
 /// Each file is replaced atomically, so readers need no lock and a killed writer leaves a readable
-/// store. Writers hold `lock()`. The layout is described in docs/reference.md.
+/// store. Writers hold `lock()`. The layout is described in docs/reference/nights.md.
 ///
 /// A running night reserves 4 MiB in `.reserve`, so that it can write its summary on a full disk.
 package struct NightStore: Sendable {

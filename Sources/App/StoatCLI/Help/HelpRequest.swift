@@ -8,7 +8,7 @@ enum HelpRequest {
   /// Every option.
   case complete(CommandPath)
   case topic(HelpTopic)
-  /// The page docs/tables.md.
+  /// The page docs/reference/tables.md.
   case markdown
 
   /// Nil if the arguments do not ask for help; throws if they name no command or topic.

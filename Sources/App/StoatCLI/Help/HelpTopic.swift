@@ -4,7 +4,7 @@ import Harness
 import Report
 import Workloads
 
-/// Reference tables, for `stoat help TOPIC` and docs/tables.md.
+/// Reference tables, for `stoat help TOPIC` and docs/reference/tables.md.
 enum HelpTopic: String, CaseIterable {
   case faults, guarantees, workloads, concerns
   case exitCodes = "exit-codes"

@@ -1,4 +1,4 @@
-/// The guarantees that every program has; docs/guarantees.md defines them.
+/// The guarantees that every program has; docs/reference/guarantees.md defines them.
 ///
 /// Each case has a documented public member of `Guarantee`, in Guarantee+BuiltIn.swift. Its text
 /// for reports is in its `GuaranteeFacts`, below.

@@ -1,6 +1,6 @@
 package import Operations
 
-/// The trace files of a run, in the format of docs/reference.md.
+/// The trace files of a run, in the format of docs/reference/traces.md.
 package struct ReplicaTraces: Hashable, Sendable {
   /// The limit at which a node stops recording.
   package static let maxBytes = 64 << 20

@@ -1,6 +1,6 @@
 extension ScenarioLibrary {
-  /// Each reproduces one bug of docs/results.md. They expect nothing, because the outcome depends
-  /// on the version.
+  /// Each reproduces one bug of docs/reference/results.md. They expect nothing, because the outcome
+  /// depends on the version.
   static let bugReproductions = quorumQueueBugs + mirroredQueueBugs + clusteringBugs
 
   static let lostDeliveries = """

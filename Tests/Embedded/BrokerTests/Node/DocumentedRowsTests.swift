@@ -4,7 +4,7 @@ import Environment
 import TestNeeds
 import Testing
 
-/// What is said of RabbitMQ's queues (docs/results.md), asked of this broker.
+/// What is said of RabbitMQ's queues (docs/reference/results.md), asked of this broker.
 @Suite struct DocumentedRowsTests {
   private func publication(_ key: String, _ body: [UInt8]) -> Publication {
     Publication(routingKey: key, mandatory: false, body: body)

@@ -2,7 +2,7 @@ import Checkers
 import Harness
 import Operations
 
-/// The definitions of docs/guarantees.md, each by looking at all pairs.
+/// The definitions of docs/reference/guarantees.md, each by looking at all pairs.
 struct NaiveRedelivery {
   private struct Dated {
     var delivered: NaiveDeliveries.Delivered

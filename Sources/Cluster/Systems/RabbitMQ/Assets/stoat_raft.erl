@@ -1,5 +1,6 @@
 -module(stoat_raft).
-%% The part of stoat_trace that records roles, votes and commits, in the format of docs/reference.md.
+%% The part of stoat_trace that records roles, votes and commits, in the format of
+%% docs/reference/traces.md.
 -export([trace_calls/0, fields/2]).
 
 %% What an event shows of a replica. Commits are too frequent to copy the log, so their `log` is only

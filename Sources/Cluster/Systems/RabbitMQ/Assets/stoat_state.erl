@@ -114,7 +114,8 @@ checkpoint(Queues) ->
     ra_log_wal:force_roll_over(ra_log_wal),
     iolist_to_binary([integer_to_list(length(Before -- Ask(Before, 20))), 10]).
 
-%% Writes what keep/1 copied of these queues to ~/states.txt, in the format of docs/reference.md.
+%% Writes what keep/1 copied of these queues to ~/states.txt, in the format of
+%% docs/reference/traces.md.
 write(Numbers) ->
     {Queues, States} = persistent_term:get(stoat_state),
     Sections = [{Number, Q, parts(Number, Q, States)}

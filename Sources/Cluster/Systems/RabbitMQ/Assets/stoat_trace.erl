@@ -1,6 +1,7 @@
 -module(stoat_trace).
 %% Writes each Raft entry that a replica of a quorum queue applies to ~/replicas.tsv, in the format
-%% of docs/reference.md. It starts before RabbitMQ, so it also records what a replica recovers.
+%% of docs/reference/traces.md. It starts before RabbitMQ, so it also records what a replica
+%% recovers.
 -export([start/0, restart/0, finish/0]).
 
 -define(MAX_BYTES, (64 bsl 20)).
