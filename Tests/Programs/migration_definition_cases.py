@@ -4,7 +4,6 @@ from functools import partial
 
 import pika
 from migration_clients import EXCHANGE, Flow
-from migration_clusters import erlang
 from migration_limit_cases import begin
 from migration_operator import BLUE_GREEN, IN_PLACE
 
@@ -85,31 +84,7 @@ def selected_queue(route, operator):
     app.expect_no_loss()
 
 
-def queues_of_clients(operator):
-    """Blue-green carries what outlives its client, creates nothing else, and unloads its code."""
-    session, late = "mqtt-subscription-pumpqos1", "mqtt-subscription-lateqos1"
-    app = operator.begin(BLUE_GREEN)
-    for name in ("orders", session, "tasks"):
-        app.add_queue(name, durable=name != "tasks")
-        app.send(Flow(name), 20)
-    with app.channel() as channel:
-        channel.queue_declare("pod-1", durable=True, auto_delete=True)
-    operator.export()
-    app.add_queue(late)
-    with app.channel() as channel:
-        channel.confirm_delivery()
-        channel.basic_publish("", late, b"")
-    operator.migrate().expect_stop(f"{late} .* 1 messages stay")
-    operator.migrate("--accept").expect_success()
-    operator.expect_types({"orders": "quorum", session: "classic", "tasks": "classic"})
-    app.expect_no_loss()
-    operator.run("--clean-up").expect_success()
-    loaded = '[Module || {Module, "migrate.sh"} <- code:all_loaded()].'
-    assert [erlang(cluster.nodes[0], loaded) for cluster in operator.clusters()] == ["[]", "[]"]
-
-
 CASES = {
-    "queues-of-clients": queues_of_clients,
     "selected-queue-in-place": partial(selected_queue, IN_PLACE),
     "selected-queue-blue-green": partial(selected_queue, BLUE_GREEN),
     "used-new-cluster": used_new_cluster,

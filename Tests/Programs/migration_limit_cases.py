@@ -8,7 +8,6 @@ from local_cluster import wait_for
 from migration_application import Application
 from migration_clients import EXCHANGE, Fate, Flow
 from migration_operator import BLUE_GREEN, IN_PLACE
-from migration_plans import BYSTANDER
 
 BRIEF = 5
 TO_ORDERS = {"x-dead-letter-exchange": EXCHANGE, "x-dead-letter-routing-key": "orders"}
@@ -141,7 +140,7 @@ def stall_transfer(operator, arguments, noise):
 
 
 def purged_source(arguments, noise, unexplained, operator):
-    """Expiry explains no more missing messages than the broker has counted, even with a TTL."""
+    """Neither the expiry of other queues nor a TTL alone explains a purge."""
     app, channel, stall, resume = stall_transfer(operator, arguments, noise)
     app.send(Flow("orders"), 30)
     stall()
@@ -150,52 +149,30 @@ def purged_source(arguments, noise, unexplained, operator):
 
 
 def expired_in_source(noise, operator):
-    """Messages with their own expiration expire behind another, which the transfer then takes."""
+    """Messages with their own expiration expire behind others, which the transfer then takes."""
     app, channel, stall, resume = stall_transfer(operator, {}, noise)
-    app.send(Flow("orders"), 1)
+    app.send(Flow("orders", properties={"expiration": "600000"} if noise else {}), 1)
     brief = pika.BasicProperties(delivery_mode=2, expiration="1", type=Fate.ACK)
     for _ in range(10):
         channel.basic_publish(EXCHANGE, "orders", b"-1", brief)
     stall()
     run = resume().expect_success()
-    assert run.says("1 to a holding queue .confirmed; expiry is assumed.*10 expired"), run.output
-    assert run.says(f"dropped: {10 + noise} messages expired"), run.output
+    proof = "confirmed; expiry is assumed" if noise else "counted at both ends"
+    assert run.says(f"1 to a holding queue .{proof}.*and 10 expired first"), run.output
     app.expect_no_loss()
 
 
-def usual_drops(route, operator):
-    """A full queue without consumers drops its head, and replies reach no queue, all the time."""
-    app = begin(operator, route, orders={"x-max-length": 100}, ring={"x-max-length": 5})
+def ring_buffer(overflows, operator):
+    """Another queue drops by design. That neither accuses this one nor hides its own overflow."""
+    ring = {"x-queue-type": "quorum", "x-max-length": 1}
+    app = begin(operator, IN_PLACE, orders={"x-max-length": 100}, ring=ring)
     app.send(Flow("orders"), 70)
-    app.send(Flow("ring"), 10)
     app.start_publisher(Flow("ring"))
-    app.start_publisher(Flow("departed", exchange=""))
-    run = operator.migrate().expect_success()
-    assert run.says("dropped: .* length limit") and run.says("dropped: .* no queue"), run.output
-    app.stop()
-    depths = app.clusters["publishers"].depths(app.vhost)
-    assert depths == {"orders": 70, "ring": 5}, depths
-
-
-def paused_bystander(operator):
-    """A service also consumes two queues outside the batch, which expire or overflow without it."""
-    limited = {"x-queue-type": "quorum", "x-max-length": 20}
-    app = begin(operator, IN_PLACE, orders={}, mail=limited, urgent=BYSTANDER)
-    for queue in ("mail", "urgent"):
-        app.start_service(queue)
-    app.await_clients()
-    check = operator.run("--check").expect_success()
-    assert check.says("may expire: urgent") and check.says("may overflow: mail"), check.output
-
-    def linger():
-        app.send(Flow("urgent"), 30)
-        app.send(Flow("mail"), 30)
-        time.sleep(9)
-
-    operator.at("pause-clients", linger)
-    operator.migrate().expect_stop("unexplained: mail")
-    assert operator.migrate().says("dropped: 10 messages exceeded a length limit")
-    assert {message.flow.queue for message in app.drain()} == {"mail"}
+    if overflows:
+        operator.at("resume-publishers", lambda: app.send(Flow("orders", exchange=""), 40))
+        operator.migrate().expect_stop("unexplained: .*orders")
+    else:
+        operator.migrate().expect_success()
 
 
 CASES = {
@@ -209,11 +186,10 @@ CASES = {
     "forgotten-publisher": forgotten_publisher,
     "purged-backlog": partial(purged, "backlog"),
     "purged-incoming": partial(purged, "incoming"),
-    "purged-beside-expiry": partial(purged_source, {}, 5, 25),
+    "purged-beside-expiry": partial(purged_source, {}, 100, 30),
     "purged-with-ttl": partial(purged_source, {"x-message-ttl": 600_000}, 10, 20),
     "expired-in-source": partial(expired_in_source, 0),
     "expired-beside-expiry": partial(expired_in_source, 100),
-    "usual-drops-in-place": partial(usual_drops, IN_PLACE),
-    "usual-drops-blue-green": partial(usual_drops, BLUE_GREEN),
-    "paused-bystander": paused_bystander,
+    "ring-buffer": partial(ring_buffer, False),
+    "ring-buffer-and-overflow": partial(ring_buffer, True),
 }

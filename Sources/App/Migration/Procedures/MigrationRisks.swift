@@ -8,13 +8,13 @@ struct MigrationRisks {
   private(set) var sentences: [String] = []
 
   init(of procedure: Procedure, _ topology: MigrationTopology) {
-    let durable = topology.queues.filter(procedure.route.covers)
+    let durable = topology.queues.filter { !$0.isTemporary }
     let isInPlace = procedure.route == .inPlace
     let restarts = isInPlace && procedure.path.count > 1
     if restarts || !isInPlace {
       add(
         "Temporary queues lose their messages, and their clients must declare them again",
-        topology.queues.filter { !procedure.route.covers($0) })
+        topology.queues.filter(\.isTemporary))
       add(
         "These queues stay classic. From RabbitMQ 4 on they have no replica, and a restart of "
           + "their node loses messages that are not persistent",
@@ -28,22 +28,21 @@ struct MigrationRisks {
     }
     addLimits(of: durable)
     addRoutes(of: procedure, topology)
+    if restarts {
+      add(
+        "Messages that these queues dead-letter while a node restarts may be lost. To prevent "
+          + "that, a queue must be a quorum queue with dead-letter-strategy at-least-once, which "
+          + "Stoat sets only if a length limit has overflow reject-publish",
+        durable.filter {
+          !$0.deadLetterTargets.isEmpty && !$0.getsSafeDeadLetters
+            && $0.settings["dead-letter-strategy"] != .string("at-least-once")
+        })
+    }
     add(
-      "These queues keep at-most-once dead-lettering, so a dead letter can be lost while its "
-        + "target elects a leader or a node restarts. The at-least-once strategy prevents that, "
-        + "but then unroutable dead letters stay, and block those behind them",
-      durable.filter {
-        !$0.deadLetterTargets.isEmpty
-          && $0.settings["dead-letter-strategy"] != .string("at-least-once")
-      })
+      "These queues get at-least-once dead-lettering, so they keep a dead letter that no queue "
+        + "takes instead of dropping it", durable.filter(\.getsSafeDeadLetters))
     addLinks(of: topology, isInPlace: isInPlace)
     addClients(of: procedure, topology)
-    sentences.append(
-      "Besides the queue types, the script changes only this. Quorum queues get copies of your "
-        + "policies, which spread their leaders and turn reject-publish-dlx into reject-publish. "
-        + "Arguments and policy keys that the new type or version refuses are removed. Clients "
-        + "may redeclare a quorum queue as a classic one; on 3.x that sets the default queue type "
-        + "of a virtual host that has none. The way back keeps those two settings.")
   }
 
   private mutating func addLimits(of queues: [MigrationTopology.Queue]) {
@@ -56,8 +55,8 @@ struct MigrationRisks {
         + "made room. For a queue without consumers, --overflow lets the limit apply instead",
       queues.filter(\.hasLengthLimit))
     add(
-      "These queues can overflow if their consumers pause along with another batch, or if a client "
-        + "publishes faster than usual after the pause",
+      "A client that catches up after the pause may publish faster than usual, and overflow these "
+        + "queues",
       queues.filter(\.dropsAtLimit))
   }
 

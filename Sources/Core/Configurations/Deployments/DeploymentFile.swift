@@ -65,8 +65,7 @@ package struct DeploymentFile {
       file: source.name, line: nil,
       problem: "expected a RabbitmqCluster, Topology Operator resources, Bitnami Helm values, or a "
         + "ConfigMap or Secret with rabbitmq.conf or definitions"
-        + (kinds.isEmpty ? "" : "; found the kinds " + kinds.joined(separator: ", "))
-        + ". For any other chart or Helm release, pass the output of helm template")
+        + (kinds.isEmpty ? "" : "; found the kinds " + kinds.joined(separator: ", ")))
   }
 
   private func parse() throws(DocumentError) -> [YAMLNode] {

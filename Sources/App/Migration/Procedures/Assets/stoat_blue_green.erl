@@ -153,10 +153,9 @@ recreate(Arguments) ->
     Queues = stoat_command:queues(Arguments),
     stoat_watch:watch(Queues),
     stoat_broker:import(#{queues => [
-        #{vhost => Vhost, name => Name, durable => maps:get(<<"durable">>, Fact, true),
-          auto_delete => false, arguments => maps:remove(<<"durable">>, Fact)}
-        || {Vhost, Name} <- Queues, not stoat_broker:exists({Vhost, Name}),
-           Fact <- [maps:get({<<"queue">>, Vhost, Name}, fetch(expected))]]}).
+        #{vhost => Vhost, name => Name, durable => true, auto_delete => false,
+          arguments => maps:get({<<"queue">>, Vhost, Name}, fetch(expected))}
+        || {Vhost, Name} <- Queues, not stoat_broker:exists({Vhost, Name})]}).
 
 %% On the new cluster: the queues that have messages or a transfer, with one argument per line.
 list_filled(Arguments) ->
@@ -210,15 +209,15 @@ require_nothing_left([Cluster | Vhosts]) ->
                      not (maps:is_key({<<"queue">>, Vhost, Name}, fetch(expected))
                           orelse maps:is_key(Queue, fetch(holding)))],
     [note("not moved: the stream ~ts", [label(Queue)]) || {Queue, <<"stream">>} <- Others],
-    {Ignored, Left} = lists:partition(
-        fun({Queue, _}) -> stoat_broker:is_ignored(Queue) end,
+    {Lasting, Temporary} = lists:partition(
+        fun({Queue, _}) -> stoat_broker:is_lasting(stoat_broker:lookup(Queue)) end,
         [{Queue, Total} || {Queue, Type} <- Others, Type =/= <<"stream">>,
                            Total <- [stoat_broker:total(Queue)], Total > 0]),
-    [note("not moved: ~ts is ignored, and has ~b messages", [label(Queue), Total])
-     || {Queue, Total} <- Ignored],
+    [note("not moved: ~ts is temporary, and has ~b messages", [label(Queue), Total])
+     || {Queue, Total} <- Temporary],
     stoat_progress:report(
         [{{left, Queue}, text("~ts is not migrated, so its ~b messages stay in the ~s cluster",
-                              [label(Queue), Total, Cluster])} || {Queue, Total} <- Left]
+                              [label(Queue), Total, Cluster])} || {Queue, Total} <- Lasting]
         ++ [{{left, Queue}, text("no step has carried ~ts, so any message that it has stays in the "
                                  "old cluster", [label(Queue)])}
             || Cluster =:= <<"old">>, Queue <- uncarried()]).

@@ -48,12 +48,8 @@ parameters_in(File) ->
                <- entries(<<"parameters">>, File)].
 
 queue_facts(Entries) ->
-    [{{<<"queue">>, Vhost, Name}, declaration(Arguments, maps:get(<<"durable">>, Entry, true))}
-     || #{<<"vhost">> := Vhost, <<"name">> := Name, <<"arguments">> := Arguments} = Entry
-            <- Entries].
-
-declaration(Arguments, true) -> object(Arguments);
-declaration(Arguments, false) -> (object(Arguments))#{<<"durable">> => false}.
+    [{{<<"queue">>, Vhost, Name}, object(Arguments)}
+     || #{<<"vhost">> := Vhost, <<"name">> := Name, <<"arguments">> := Arguments} <- Entries].
 
 %% Of a shovel, the script relies on the ends. The rest is saved from the cluster, and may be
 %% secret.
@@ -74,7 +70,7 @@ file_facts(File) ->
 
 live_queue(Found) ->
     {Vhost, Name} = stoat_broker:name(Found),
-    Arguments = declaration(amqqueue:get_arguments(Found), amqqueue:is_durable(Found)),
+    Arguments = object(amqqueue:get_arguments(Found)),
     [{{<<"queue">>, Vhost, Name}, Arguments#{<<"x-queue-type">> => stoat_broker:type(Found)}},
      {{effective, Vhost, Name}, essentials(stoat_broker:policy(Found))}].
 
@@ -94,10 +90,9 @@ live() ->
 
 %% Begins a migration. The export leaves out values that may be secret, and lists their keys.
 expect_export(File) ->
-    maps:get(<<"version">>, File) =< 2
+    maps:get(<<"version">>, File) =:= 1
         orelse stoat_command:stop("expected.json does not belong to this script", []),
-    stoat_record:store(#{ignored_queues => maps:get(<<"ignored_queues">>, File, []),
-                         expected => file_facts(File)}),
+    stoat_record:store(#{ignored_queues => maps:get(<<"ignored_queues">>, File, [])}),
     Live = live(),
     stoat_record:store(#{
         expected => Live, route => maps:get(<<"route">>, File),
@@ -270,7 +265,6 @@ show(Key, Fact) ->
     IsKnown = re:run(Key, "^(x-)?(dead-letter|overflow|queue-|ha-|pattern|apply-to|src-|dest-)"),
     case maps:find(Key, Fact) of
         error -> "unset";
-        {ok, Value} when is_number(Value); is_boolean(Value); IsKnown =/= nomatch ->
-            rabbit_json:encode(Value);
+        {ok, Value} when is_number(Value); IsKnown =/= nomatch -> rabbit_json:encode(Value);
         {ok, _} -> "(a value that is not shown)"
     end.

@@ -91,7 +91,7 @@ stop_others(Wanted, IsNewRun) ->
     [ets:delete(stoat_keeper, {interruptions, Id}) || IsNewRun, [Id, _, _] <- Movers],
     stoat_connections:close_unused([Vhost || [_, Pid, Vhost] <- Movers, is_process_alive(Pid)]).
 
-lead(#{watched := Watched, bystanders := Bystanders} = Record, Wanted) ->
+lead(Record, Wanted) ->
     HasKeeper = fun(Node) -> is_pid(rpc:call(Node, erlang, whereis, [stoat_keeper], 5000)) end,
     {[First | _], Without} = lists:partition(HasKeeper, stoat_broker:running()),
     case First =:= node() andalso stoat_broker:has_majority() of
@@ -102,7 +102,7 @@ lead(#{watched := Watched, bystanders := Bystanders} = Record, Wanted) ->
             Statuses = statuses(),
             [start_mover(Transfer) || #{id := Id} = Transfer <- Wanted,
                                       not maps:get(is_alive, maps:get(Id, Statuses, #{}), false)],
-            [catch keep_alive(Queue) || Queue <- maps:keys(maps:merge(Watched, Bystanders))],
+            [catch keep_alive(Queue) || Queue <- maps:keys(maps:get(watched, Record))],
             [sync(Node, uris()) || Node <- Without],
             Record
     end.
@@ -110,7 +110,7 @@ lead(#{watched := Watched, bystanders := Bystanders} = Record, Wanted) ->
 start_mover(#{id := Id, vhost := Vhost} = Transfer) ->
     maps:get(has_unacked, local_status(Id)) andalso begin
         ets:update_counter(stoat_keeper, {interruptions, Id}, 1, {{interruptions, Id}, 0}),
-        update(Id, #{has_unacked => false})
+        update(Id, #{has_unacked => false, has_requeued => true})
     end,
     ets:insert(stoat_keeper, {{mover, Id}, {spawn(stoat_mover, run, [Transfer]), Vhost}}).
 
@@ -136,7 +136,7 @@ statuses() ->
 
 combine(#{is_alive := false} = Ended, #{is_alive := true} = Alive) -> combine(Alive, Ended);
 combine(#{moved := Moved} = Status, #{moved := More} = Other) ->
-    maps:merge(Other, Status#{moved := Moved + More}).
+    maps:merge(Other, Status#{moved := Moved + More, has_requeued := true}).
 
 gather(Kind) ->
     lists:append([Rows || Node <- stoat_broker:running(),
@@ -156,7 +156,8 @@ rows(statuses) ->
 value(Key, Default) -> hd([Value || {_, Value} <- ets:lookup(stoat_keeper, Key)] ++ [Default]).
 
 local_status(Id) ->
-    New = #{moved => 0, blocked => none, is_started => false, has_unacked => false},
+    New = #{moved => 0, blocked => none, is_started => false, has_unacked => false,
+            has_requeued => false},
     (value({status, Id}, New))#{interruptions => value({interruptions, Id}, 0)}.
 
 update(Id, Changes) ->

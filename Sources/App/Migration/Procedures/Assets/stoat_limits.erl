@@ -2,7 +2,7 @@
 %% Keeps queues within their length limits. No policy can lift a limit that is an argument, so the
 %% messages that do not fit wait in a holding queue.
 -export([fitting/3, room_beside/2, may_discard/1, option/1, is_in_reach/1, guard/1, is_due/2]).
--export([in_turn/2, expires/1, drops_head/1, drops_in_burst/1, is_nearly_full/1, is_full/1]).
+-export([in_turn/2, drops_in_burst/1, is_nearly_full/1, is_full/1]).
 
 %% The first messages for which the queue has room. Waited is in milliseconds.
 fitting(Queue, Messages, Waited) ->
@@ -100,14 +100,6 @@ is_in_reach(Queue) ->
         #{count := MaxCount, bytes := MaxBytes} ->
             #{total := Count, bytes := Bytes} = stoat_broker:depth(Queue),
             room(MaxCount, Count, 0) < 500000 orelse room(MaxBytes, Bytes, 0) < 1 bsl 31
-    end.
-
-expires(Found) -> is_integer(stoat_broker:setting(<<"expires">>, Found)).
-
-drops_head(Found) ->
-    case stoat_broker:length_limit(Found) of
-        #{rejects := false} -> stoat_broker:type(Found) =/= <<"stream">>;
-        _ -> false
     end.
 
 %% Whether the backlog of a short pause, arriving at once, may make the queue drop its head.

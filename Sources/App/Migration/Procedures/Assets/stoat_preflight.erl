@@ -48,7 +48,7 @@ describe(Queue, Found) ->
     case stoat_broker:is_lasting(Found) of
         true -> note("backlog: ~ts: ~b messages, ~b bytes, ~b consumers",
                      [label(Queue), Total, Bytes, stoat_broker:consumers(Queue)]);
-        false -> [note("not moved: ~ts has ~b messages", [label(Queue), Total])
+        false -> [note("not moved: ~ts is temporary, and has ~b messages", [label(Queue), Total])
                   || Total > 0]
     end.
 
@@ -72,8 +72,7 @@ headroom([Scope | Words]) ->
      end || [Vhost | _] = Batch <- stoat_command:batches(Words)].
 
 %% Depths are those of the queues whose messages arrive. A quorum queue keeps each message in the
-%% write-ahead log and in a segment on every member. Memory holds an index entry for each message,
-%% and the write-ahead log until its flush has ended. A message may be moved twice.
+%% write-ahead log and in a segment on every member, and an index entry in memory.
 require_room(Vhost, #{queues := Queues, connections := Connections}, Depths) ->
     rabbit_vhost:exists(Vhost) andalso
         require_limit("max-queues", Vhost, rabbit_vhost_limit:queue_limit(Vhost), Queues,
@@ -86,8 +85,8 @@ require_room(Vhost, #{queues := Queues, connections := Connections}, Depths) ->
                       Connections, fun() -> length(rabbit_connection_tracking:list(Vhost)) end),
     Count = lists:sum([Total || #{total := Total} <- Depths]),
     Disk = 2 * (lists:sum([Bytes || #{bytes := Bytes} <- Depths]) + 500 * Count),
-    Log = application:get_env(ra, wal_max_size_bytes, 512 bsl 20),
-    Memory = 200 * Count + min(Disk, 2 * Log) + Queues * (256 bsl 10),
+    Memory = 200 * Count + lists:sum([min(Bytes, 16 bsl 20) || #{bytes := Bytes} <- Depths])
+        + Queues * (256 bsl 10),
     stoat_progress:report(
         [{{Kind, Node}, text("~s has ~b MiB of ~s left before an alarm, and the messages of ~ts "
                              "may need ~b MiB",

@@ -27,7 +27,8 @@ defaults() ->
       %% See stoat_hazards.
       dead_letter_targets => #{}, delay_queues => #{}, shovels => #{},
       %% See stoat_watch.
-      counters => #{}, blamed => #{}, bystanders => #{}, served => #{}, dropped => #{},
+      counters => #{}, blamed => #{}, bystanders => #{},
+      dropped => #{expired => 0, delivery_limit => 0},
       %% See stoat_account.
       proofs => #{}, unexplained => [], reported => 0}.
 
