@@ -33,11 +33,15 @@ class Application:
         with self.channel() as channel:
             channel.exchange_declare(name, kind, durable=True)
 
-    def add_queue(self, name, arguments=None, exchange=EXCHANGE):
+    def add_queue(self, name, arguments=None, exchange=EXCHANGE, durable=True):
         with self.channel() as channel:
-            channel.queue_declare(name, durable=True, arguments=arguments)
+            channel.queue_declare(name, durable=durable, arguments=arguments)
             if exchange:
                 channel.queue_bind(name, exchange, name)
+
+    def bind(self, queue, exchange, key):
+        with self.channel() as channel:
+            channel.queue_bind(queue, exchange, key)
 
     def add_dead_letter_queue(self, kind="fanout"):
         self.add_exchange(DEAD_LETTER_EXCHANGE, kind)
@@ -72,6 +76,14 @@ class Application:
 
     def start_consumer(self, queue, **options):
         return self.start(Consumer, self.place("consumers", queue), queue=queue, **options)
+
+    def start_service(self, queue, **options):
+        """A consumer in a service that stops whenever the consumer of any queue must pause."""
+
+        def place():
+            return None if self.paused["consumers"] else self.clusters["consumers"]
+
+        return self.start(Consumer, place, queue=queue, **options)
 
     def await_clients(self):
         """Waits until no client is where it should not be, and briefly until all are connected."""

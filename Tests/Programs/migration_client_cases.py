@@ -5,7 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
 from migration_clients import EXCHANGE, Flow
-from migration_limit_cases import RETRY, TO_ORDERS, begin
+from migration_limit_cases import RETRY, TO_ORDERS, begin, migrate_with_overflow
 from migration_operator import BLUE_GREEN, IN_PLACE
 
 
@@ -74,7 +74,7 @@ def flooded_bystander(operator):
     app.start_consumer("mail", prefetch=1, delay=0.5)
     app.await_clients()
     operator.at("resume-consumers", lambda: app.send(Flow("mail"), 60))
-    operator.migrate().expect_stop("unexplained: .*mail")
+    migrate_with_overflow(operator, "mail")
 
 
 def federation_queue(operator):

@@ -4,6 +4,7 @@ from functools import partial
 
 import pika
 from migration_clients import EXCHANGE, Flow
+from migration_clusters import erlang
 from migration_limit_cases import begin
 from migration_operator import BLUE_GREEN, IN_PLACE
 
@@ -84,7 +85,53 @@ def selected_queue(route, operator):
     app.expect_no_loss()
 
 
+def queues_of_clients(operator):
+    """Blue-green carries what outlives its client, creates nothing else, and unloads its code."""
+    session, late = "mqtt-subscription-pumpqos1", "mqtt-subscription-lateqos1"
+    app = operator.begin(BLUE_GREEN)
+    for name in ("orders", session, "tasks"):
+        app.add_queue(name, durable=name != "tasks")
+        app.send(Flow(name), 20)
+    with app.channel() as channel:
+        channel.queue_declare("pod-1", durable=True, auto_delete=True)
+    operator.export()
+    app.add_queue(late)
+    with app.channel() as channel:
+        channel.confirm_delivery()
+        channel.basic_publish("", late, b"")
+    app.add_queue("idle", durable=False)
+    run = operator.migrate()
+    run.expect_stop(f"{late} .* 1 messages stay")
+    run.expect_stop("idle .* 0 messages stay")
+    operator.migrate("--accept").expect_success()
+    operator.expect_types({"orders": "quorum", session: "classic", "tasks": "classic"})
+    app.expect_no_loss()
+    operator.run("--clean-up").expect_success()
+    loaded = '[Module || {Module, "migrate.sh"} <- code:all_loaded()].'
+    assert [erlang(cluster.nodes[0], loaded) for cluster in operator.clusters()] == ["[]", "[]"]
+
+
+def stream_stays(operator):
+    """Blue-green leaves the messages of a stream behind only with --accept."""
+    app = begin(operator, BLUE_GREEN, orders={}, log={"x-queue-type": "stream"})
+    app.send(Flow("log"), 5)
+    operator.migrate().expect_stop("log .* 5 messages stay")
+    operator.migrate("--accept").expect_success()
+
+
+def dormant_policy(operator):
+    """The check names a key of a policy that only a quorum queue obeys."""
+    app = operator.begin(IN_PLACE)
+    app.add_queue("orders")
+    app.set_policy("orders", "^orders$", {"delivery-limit": 1}, mirroring={})
+    operator.export()
+    assert operator.run("--check").expect_success().says("changes: orders .* delivery-limit")
+
+
 CASES = {
+    "stream-stays": stream_stays,
+    "dormant-policy": dormant_policy,
+    "queues-of-clients": queues_of_clients,
     "selected-queue-in-place": partial(selected_queue, IN_PLACE),
     "selected-queue-blue-green": partial(selected_queue, BLUE_GREEN),
     "used-new-cluster": used_new_cluster,

@@ -7,7 +7,9 @@ import pika
 from local_cluster import wait_for
 from migration_application import Application
 from migration_clients import EXCHANGE, Fate, Flow
+from migration_clusters import erlang
 from migration_operator import BLUE_GREEN, IN_PLACE
+from migration_plans import BYSTANDER
 
 BRIEF = 5
 TO_ORDERS = {"x-dead-letter-exchange": EXCHANGE, "x-dead-letter-routing-key": "orders"}
@@ -76,7 +78,7 @@ def overflow_option(overflow, operator):
     run = operator.migrate("--overflow", first.vhost, "orders", timeout=2 * BRIEF)
     run.expect_stop(f"--overflow '{second.vhost}' 'orders'")
     second.start_consumer("orders", delay=0)
-    assert operator.migrate().expect_success().says("not proved, because of --overflow")
+    assert operator.migrate().expect_success().says("not proved, because its length limit")
     second.expect_no_loss()
 
 
@@ -140,7 +142,7 @@ def stall_transfer(operator, arguments, noise):
 
 
 def purged_source(arguments, noise, unexplained, operator):
-    """Neither the expiry of other queues nor a TTL alone explains a purge."""
+    """Expiry explains no more missing messages than the broker has counted, even with a TTL."""
     app, channel, stall, resume = stall_transfer(operator, arguments, noise)
     app.send(Flow("orders"), 30)
     stall()
@@ -149,30 +151,107 @@ def purged_source(arguments, noise, unexplained, operator):
 
 
 def expired_in_source(noise, operator):
-    """Messages with their own expiration expire behind others, which the transfer then takes."""
+    """Messages with their own expiration expire behind another, which the transfer then takes."""
     app, channel, stall, resume = stall_transfer(operator, {}, noise)
-    app.send(Flow("orders", properties={"expiration": "600000"} if noise else {}), 1)
+    app.send(Flow("orders"), 1)
     brief = pika.BasicProperties(delivery_mode=2, expiration="1", type=Fate.ACK)
     for _ in range(10):
         channel.basic_publish(EXCHANGE, "orders", b"-1", brief)
     stall()
     run = resume().expect_success()
-    proof = "confirmed; expiry is assumed" if noise else "counted at both ends"
-    assert run.says(f"1 to a holding queue .{proof}.*and 10 expired first"), run.output
+    assert run.says("1 to a holding queue .confirmed; expiry is assumed.*10 expired"), run.output
+    assert run.says(f"dropped: {10 + noise} messages expired"), run.output
     app.expect_no_loss()
 
 
-def ring_buffer(overflows, operator):
-    """Another queue drops by design. That neither accuses this one nor hides its own overflow."""
-    ring = {"x-queue-type": "quorum", "x-max-length": 1}
-    app = begin(operator, IN_PLACE, orders={"x-max-length": 100}, ring=ring)
+def usual_drops(route, operator):
+    """A full queue without consumers drops its head, and replies reach no queue, all the time."""
+    app = begin(operator, route, orders={"x-max-length": 100}, ring={"x-max-length": 5})
     app.send(Flow("orders"), 70)
+    app.send(Flow("ring"), 10)
     app.start_publisher(Flow("ring"))
-    if overflows:
-        operator.at("resume-publishers", lambda: app.send(Flow("orders", exchange=""), 40))
-        operator.migrate().expect_stop("unexplained: .*orders")
-    else:
-        operator.migrate().expect_success()
+    app.start_publisher(Flow("departed", exchange=""))
+    run = operator.migrate().expect_success()
+    assert run.says("dropped: .* length limit") and run.says("dropped: .* no queue"), run.output
+    app.stop()
+    depths = app.clusters["publishers"].depths(app.vhost)
+    assert depths == {"orders": 70, "ring": 5}, depths
+
+
+def migrate_with_overflow(operator, queue):
+    """The first overflow since the node started stops the script. A later one is only listed."""
+    counts = """lists:sum([maps:get(messages_dead_lettered_maxlen_total, Values, 0)
+                           || Values <- maps:values(rabbit_global_counters:overview())])."""
+    is_first = erlang(operator.old.nodes[0], counts) == "0"
+    run = operator.migrate()
+    if is_first:
+        run.expect_stop(f"unexplained: .*{queue}")
+        run = operator.migrate()
+    assert run.status == is_first and run.says(f"full: {queue}"), run.output
+    return run
+
+
+def paused_bystander(operator):
+    """A service also consumes two queues outside the batch, which expire or overflow without it."""
+    limited = {"x-queue-type": "quorum", "x-max-length": 20}
+    app = begin(operator, IN_PLACE, orders={}, mail=limited, urgent=BYSTANDER)
+    for queue in ("mail", "urgent"):
+        app.start_service(queue)
+    app.await_clients()
+    check = operator.run("--check").expect_success()
+    assert check.says("may expire: urgent") and check.says("may overflow: mail"), check.output
+
+    def linger():
+        app.send(Flow("urgent"), 30)
+        app.send(Flow("mail"), 30)
+        time.sleep(9)
+
+    operator.at("pause-clients", linger)
+    run = migrate_with_overflow(operator, "mail")
+    assert run.says("dropped: 10 messages exceeded a length limit"), run.output
+    assert {message.flow.queue for message in app.drain()} == {"mail"}
+
+
+def overflowing_bystanders(operator):
+    """The service stops before it is asked to. Its queues overflow, or reject dead letters."""
+    rejecting = {"x-max-length": 10, "x-overflow": "reject-publish"}
+    quorum = {"x-queue-type": "quorum"}
+    retry = {"x-message-ttl": 1, "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "jobs"}
+    queues = {"jobs": rejecting, "busy": {"x-max-length": 20}, "idle": {"x-max-length": 10}}
+    queues = {name: quorum | each for name, each in (queues | {"retry": retry}).items()}
+    app = begin(operator, IN_PLACE, orders={}, **queues)
+    with app.channel() as service:
+        for queue in ("jobs", "busy"):
+            service.basic_consume(queue, lambda *_: None)
+        app.send(Flow("busy"), 25)
+        assert operator.run("--until", "check").expect_success().says("may overflow: jobs")
+
+    def linger():
+        with app.channel() as channel:
+            channel.queue_declare("late", arguments={"x-expires": 4000})
+            for queue in ("retry", "busy", "idle"):
+                app.send(Flow(queue), 30)
+            time.sleep(6)
+            channel.queue_delete(channel.queue_declare("late", passive=True).method.queue)
+
+    operator.at("pause-clients", linger)
+    run = migrate_with_overflow(operator, "busy")
+    for line in ("full: jobs", "full: idle", "dead-lettered.*: 30 messages expired"):
+        assert run.says(line), run.output
+
+
+def slow_bystander(operator):
+    """A queue drops its head before and during the migration, because its consumer is slow."""
+    limited = {"x-queue-type": "quorum", "x-max-length": 10}
+    app = begin(operator, IN_PLACE, orders={}, latest=limited)
+    app.send(Flow("latest"), 30)
+    with app.channel() as service:
+        service.queue_purge("latest")
+        service.basic_qos(prefetch_count=1)
+        service.basic_consume("latest", lambda *_: None)
+        operator.at("pause-clients", lambda: app.send(Flow("latest"), 30))
+        run = operator.migrate().expect_success()
+    assert run.says("full: latest") and run.says("dropped: 19 messages"), run.output
 
 
 CASES = {
@@ -186,10 +265,13 @@ CASES = {
     "forgotten-publisher": forgotten_publisher,
     "purged-backlog": partial(purged, "backlog"),
     "purged-incoming": partial(purged, "incoming"),
-    "purged-beside-expiry": partial(purged_source, {}, 100, 30),
+    "purged-beside-expiry": partial(purged_source, {}, 5, 25),
     "purged-with-ttl": partial(purged_source, {"x-message-ttl": 600_000}, 10, 20),
     "expired-in-source": partial(expired_in_source, 0),
     "expired-beside-expiry": partial(expired_in_source, 100),
-    "ring-buffer": partial(ring_buffer, False),
-    "ring-buffer-and-overflow": partial(ring_buffer, True),
+    "usual-drops-in-place": partial(usual_drops, IN_PLACE),
+    "usual-drops-blue-green": partial(usual_drops, BLUE_GREEN),
+    "paused-bystander": paused_bystander,
+    "overflowing-bystanders": overflowing_bystanders,
+    "slow-bystander": slow_bystander,
 }

@@ -15,6 +15,8 @@ from migration_operator import BLUE_GREEN, IN_PLACE
 
 # In milliseconds. No case lasts as long as the long one.
 SHORT_TTL, LONG_TTL = 5000, 36_000_000
+# Stays classic, and expires within the longest pause.
+BYSTANDER = {"x-max-priority": 5, "x-expires": 7000}
 
 
 class Accident(StrEnum):
@@ -59,6 +61,9 @@ class Queue:
     consumer: dict | None = None
     # A backlog is published once, before the script starts.
     backlog: int = 0
+    durable: bool = True
+    # Whether its consumer pauses with those of the batch.
+    is_bystander: bool = False
 
     def setting(self, key):
         return self.arguments.get(f"x-{key}", self.policy.get(key))
@@ -79,11 +84,14 @@ class Plan:
     accident_delay: float
     victim: int
     undoes_after_stop: bool
+    # A direct exchange routes only the dead letters whose key is the name of a queue.
+    dead_letter_exchange: str = "fanout"
 
     def __str__(self):
         parts = [self.route, "1 node" if self.nodes == 1 else f"{self.nodes} nodes"]
         if self.upgrades:
             parts.append("upgrade")
+        parts += [queue.name for queue in self.queues if queue.is_bystander or not queue.durable]
         if self.accident:
             parts.append(f"{self.accident} at {self.accident_step}")
         return f"seed {self.seed} ({', '.join(parts)})"
@@ -180,6 +188,19 @@ def draw_queues(draw, may_dead_letter):
     return queues + [draw_idle_queue(draw, f"idle-{n}") for n in range(draw.randint(0, 2))]
 
 
+def add_surroundings(draw, plan):
+    """Adds what the script does not convert. A restart would delete these queues by itself."""
+    plan.dead_letter_exchange = draw.choice(["fanout", "direct", "direct"])
+    if plan.upgrades or plan.accident == Accident.KILLED_NODE:
+        return plan
+    if draw.random() < 0.5:
+        plan.queues.append(Queue("transient", flows=[Flow("transient")], backlog=50, durable=False))
+    if plan.route == IN_PLACE and draw.random() < 0.6:
+        queue = Queue("bystander", BYSTANDER, flows=[Flow("bystander")], is_bystander=True)
+        plan.queues.append(queue)
+    return plan
+
+
 def draw_plan(seed):
     draw = random.Random(seed)
     nodes = 3 if seed % 10 == 0 else 1
@@ -187,7 +208,7 @@ def draw_plan(seed):
     accident = ACCIDENTS.get(seed % ACCIDENT_PERIOD)
     is_stale = accident in (Accident.RAISED_LIMIT, Accident.LATE_QUEUE)
     slow_calls = ["pause-clients", "step consume-1"] if route == IN_PLACE else ["stop-consumers"]
-    return Plan(
+    plan = Plan(
         seed=seed,
         nodes=nodes,
         route=route,
@@ -202,3 +223,4 @@ def draw_plan(seed):
         victim=draw.randrange(6),
         undoes_after_stop=draw.random() < 0.3,
     )
+    return add_surroundings(draw, plan)

@@ -6,8 +6,10 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from enum import StrEnum
 
-from migration_clients import DEAD_LETTERS, Flow
+from migration_application import DEAD_LETTER_EXCHANGE
+from migration_clients import DEAD_LETTERS, EXCHANGE, Flow
 from migration_plans import SHORT_TTL, Accident
+from migration_probes import OTHER_KEY, probe
 
 ALARM_SECONDS = 8
 # What the script must name when it stops for a stale export.
@@ -36,6 +38,8 @@ class Trial:
         self.app = self.operator.begin(self.plan.route, self.plan.nodes)
         self.background = self.operator.enter_context(ThreadPoolExecutor())
         self.create_topology()
+        consumed = [queue.name for queue in self.plan.queues if queue.consumer]
+        before = probe(self.app, consumed)
         self.operator.export()
         self.start_clients()
         self.operator.at(self.plan.slow_call, lambda: time.sleep(self.plan.slow_seconds))
@@ -48,6 +52,9 @@ class Trial:
         time.sleep(3)
         self.count()
         self.check(self.expect_types)
+        after = probe(self.app, consumed, expected=before)
+        if after != before:
+            self.problems.append(f"probes arrived as {dict(after)}, and before as {dict(before)}")
         assert not self.problems, "; ".join(self.problems)
 
     def check(self, expectation, *arguments):
@@ -58,14 +65,18 @@ class Trial:
             self.problems.append(str(error))
 
     def create_topology(self):
-        self.app.add_dead_letter_queue()
+        self.app.add_dead_letter_queue(self.plan.dead_letter_exchange)
         if self.plan.accident == Accident.RAISED_LIMIT:
             self.app.add_queue("archive")
             self.app.set_policy("capped", "^archive$", {"max-length": 20})
         for queue in self.plan.queues:
             if queue.policy:
                 self.app.set_policy(queue.name, f"^{queue.name}$", queue.policy)
-            self.app.add_queue(queue.name, queue.arguments)
+            self.app.add_queue(queue.name, queue.arguments, durable=queue.durable)
+            self.app.bind(queue.name, EXCHANGE, queue.name + OTHER_KEY)
+            self.app.bind(DEAD_LETTERS, DEAD_LETTER_EXCHANGE, queue.name)
+            if queue.is_bystander:
+                self.app.start_service(queue.name, arguments=queue.arguments, binds=True)
             if queue.backlog:
                 self.app.send(queue.flows[0], queue.backlog)
 
@@ -181,6 +192,7 @@ class Trial:
         expected = dict.fromkeys(sorted(names), converted)
         for queue in self.plan.queues:
             assert queue.name in names, f"no message for {queue.name} was confirmed"
-            kept = "classic" if queue.setting("max-priority") else queue.setting("queue-type")
+            stays_classic = queue.setting("max-priority") or not queue.durable
+            kept = "classic" if stays_classic else queue.setting("queue-type")
             expected[queue.name] = kept or converted
         self.operator.expect_types(expected)

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Rehearses the scripts of release 0.3.0 on exports where they fail, and today's on the same ones.
+"""Rehearses released scripts on exports where they fail, and today's on the same ones.
 
     rehearsal_hazards.py STOAT [released|current] [NAME...]
 
@@ -14,7 +14,7 @@ from pathlib import Path
 
 from rehearsal_exports import TARGET, export, kinds, policy, rehearse
 
-SCRIPTS = Path(__file__).resolve().parents[1] / "Fixtures/42de577c/lossy-procedures.tar.gz"
+SCRIPTS = sorted(Path(__file__).resolve().parents[1].glob("Fixtures/*/lossy-procedures.tar.gz"))
 FULL = {"x-max-length": 150, "x-overflow": "reject-publish"}
 # Generated consumers republish only into queues without a limit. So here the deleted exchange does
 # not end the rehearsal before its ways back.
@@ -25,6 +25,18 @@ def bound(queues, policies=()):
     exchanges = {"events": "direct", "dlx": "fanout"}
     bindings = [("dlx" if name == "dead" else "events", name) for name in queues]
     return export(queues, exchanges, bindings, policies)
+
+
+def partly_routed():
+    """Of the two keys of jobs, only one has a binding on its dead-letter exchange."""
+    queues = {"jobs": {"x-dead-letter-exchange": "dlx"}, "dead": {}}
+    definitions = export(queues, {"events": "direct", "dlx": "direct"}, [("events", "jobs"), ("dlx", "dead")])
+    definitions["bindings"].append(definitions["bindings"][0] | {"routing_key": "dead"})
+    return definitions
+
+
+def blocks_dead_letters(runs):
+    return any("dead-letter-strategy of the queue jobs" in problem for problem in runs[0]["problems"])
 
 
 def lost_from(queue, steps):
@@ -60,6 +72,7 @@ CASES = {
         lost_from("orders", ("stop", "consume", "carry")),
     ),
     "deleted-exchange": ("in-place", bound({"tasks": {}}), was_refused),
+    "partly-routed": ("in-place", partly_routed(), blocks_dead_letters),
     "bound-queue": ("in-place", bound({"orders": UNREACHED}), has_no_way_back),
 }
 
@@ -68,10 +81,12 @@ def run_case(stoat, name, is_released, directory):
     route, definitions, is_caught = CASES[name]
     options = ["--target-version", TARGET, "--route", route]
     if is_released:
-        with tarfile.open(SCRIPTS) as archive:
-            for member in archive:
-                if member.isfile() and member.name.startswith(name + "/"):
-                    (directory / Path(member.name).name).write_bytes(archive.extractfile(member).read())
+        for path in SCRIPTS:
+            with tarfile.open(path) as archive:
+                for member in archive:
+                    if member.isfile() and member.name.startswith(name + "/"):
+                        content = archive.extractfile(member).read()
+                        (directory / Path(member.name).name).write_bytes(content)
         options += ["--script", "migrate.sh"]
     result, runs = rehearse(stoat, directory, definitions, *options)
     assert result.returncode == is_released, result.stdout + result.stderr

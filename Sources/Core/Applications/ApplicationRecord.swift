@@ -76,7 +76,8 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
   package static let path = "apps/record.json"
 
   /// Version 1 knows nothing of dead letters, and has shorter entries in apps/publishes.bin.
-  /// Version 3 has more kinds of findings. Version 4 is that of a rehearsal.
+  /// Version 3 has more kinds of findings. Version 4 is that of a rehearsal, and version 5 adds the
+  /// exit codes of its script.
   package private(set) var version: Int64 = 3
   package var programs: [Program] = []
   /// For each client of the history, its program, `drain` or `helper`.
@@ -93,7 +94,10 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
   package var terminations: [Termination] = []
   /// Nil unless the run is part of a rehearsal.
   package var migration: MigrationRecord? {
-    didSet { if migration != nil { version = 4 } }
+    didSet {
+      guard let migration else { return }
+      version = migration.executions.contains { $0.status != nil } ? 5 : 4
+    }
   }
 
   package init() {}
@@ -107,8 +111,8 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
     formats[Int(record.version) - 1].write(record)
   } read: { reader in
     let version = reader.value["version"]
-    return try formats[[1, 2, 4].first { version == .integer(Int64($0)) }.map { $0 - 1 } ?? 2].read(
-      reader)
+    let number = [1, 2, 4, 5].first { version == .integer(Int64($0)) } ?? 3
+    return try formats[number - 1].read(reader)
   }
 
   /// Small enough to be added up.
@@ -118,7 +122,7 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
     write: { .integer($0.nanoseconds) },
     read: { Instant(nanoseconds: try $0.integer(in: 0...Int64.max)) })
 
-  private static let formats = [1, 2, 3, 4].map(format)
+  private static let formats = [1, 2, 3, 4, 5].map(format)
 
   private static func format(version: Int64) -> JSONCodec<Self> {
     .object(StoredFormat("stoat-application", version: version)) { field in

@@ -20,25 +20,34 @@ package struct MigrationRecord: Hashable, Sendable, JSONRecord {
 
   /// One execution of the script.
   package struct Execution: Hashable, Sendable, JSONRecord {
+    /// The exit code that a rehearsal asks for when `--accept` would override a stop.
+    package static let acceptStatus = 4
+
     package let isWayBack: Bool
     package let lastStep: String
     /// Its last line of output; nil if it exited with 0.
     package let error: String?
+    /// The exit code of a failure; nil for a script of 0.4.0 or earlier, and in version 4.
+    package let status: Int?
 
-    package init(isWayBack: Bool, lastStep: String, error: String?) {
+    package init(isWayBack: Bool, lastStep: String, error: String?, status: Int? = nil) {
       self.isWayBack = isWayBack
       self.lastStep = lastStep
       self.error = error
+      self.status = status
     }
 
     /// Whether the script stopped at findings that its option `--accept` overrides.
-    package var offersAcceptance: Bool { error?.hasSuffix("--accept") == true }
+    package var offersAcceptance: Bool {
+      status.map { $0 == Self.acceptStatus } ?? (error?.hasSuffix("--accept") == true)
+    }
 
     package static let codec = JSONCodec<Self>.object { field in
       try Self(
         isWayBack: field("way_back", \.isWayBack, .bool),
         lastStep: field("last_step", \.lastStep, .string),
-        error: field("error", \.error, .optional(.string), omitting: nil))
+        error: field("error", \.error, .optional(.string), omitting: nil),
+        status: field("exit_code", \.status, .optional(.integer(in: 1...255)), omitting: nil))
     }
   }
 

@@ -12,7 +12,7 @@ struct BlueGreenRoute {
 
   private(set) var procedure: Procedure
   private let topology: MigrationTopology
-  /// One list for each virtual host with durable queues.
+  /// One list for each virtual host with queues to carry.
   private var queues: [String] = []
   private let vhosts: String
   /// The shovels that take from a queue move with the consumers, and the others afterwards.
@@ -33,7 +33,7 @@ struct BlueGreenRoute {
     vhosts = procedure.list("vhosts", topology.vhosts)
     // A federation link empties its own queue, and runs until the publishers have moved.
     let carried = topology.queues.filter {
-      !$0.isTemporary && $0.type != .stream && !$0.name.hasBytePrefix("federation: ")
+      $0.outlivesClients && $0.type != .stream && !$0.name.hasBytePrefix("federation: ")
     }
     for (index, batch) in QueueBatch.perVhost(carried).enumerated() {
       queues.append(procedure.list("queues_\(index + 1)", batch.words))
@@ -101,9 +101,8 @@ struct BlueGreenRoute {
     return Step(
       id: "import", title: "Import the definitions",
       reason: "The new cluster gets your topology with quorum queues, and the users of the old "
-        + "one, which replace any of the same name. Queues that dead-letter get the "
-        + "at-least-once strategy. Internal exchanges, which an export lacks, and newer bindings "
-        + "are copied from the old cluster.",
+        + "one, which replace any of the same name. Internal exchanges, which an export lacks, "
+        + "and newer bindings are copied from the old cluster.",
       before: ["require_unchanged", "require_unused \(file)"],
       commands: ["import_definitions \(file)", "copy_routes old new \(vhosts)"],
       check: ["verify_queues new"], wayBack: ["leave_new_cluster"])
@@ -142,7 +141,7 @@ struct BlueGreenRoute {
   private var carry: Step {
     Step(
       id: "carry", title: "Start the transfers",
-      reason: "They carry the backlog of each durable queue to the new cluster, and then all that "
+      reason: "They carry the backlog of each queue to the new cluster, and then all that "
         + "arrives in the old one. A message leaves the old cluster only after the new one has "
         + "confirmed it. The check waits until they have caught up with the publishers.",
       before: ["verify_queues new"], commands: each("start_carrying"),

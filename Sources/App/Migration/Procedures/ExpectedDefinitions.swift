@@ -9,7 +9,7 @@ struct ExpectedDefinitions {
   static let fileName = "expected.json"
   private static let shovelEnds = ["src-queue", "src-exchange", "dest-queue", "dest-exchange"]
 
-  private var sections = [JSONMember("version", 1)]
+  private var sections = [JSONMember("version", 2)]
   /// The keys whose values were left out.
   private var hiddenKeys: Set<String> = []
   /// The names of the queues with a length limit, by their labels.
@@ -17,7 +17,7 @@ struct ExpectedDefinitions {
 
   init(_ topology: MigrationTopology, route: Procedure.Route) {
     for queue in topology.queues where queue.hasLengthLimit { limited[queue.label] = queue.name }
-    let queues = topology.queues.filter { !$0.isTemporary }.map { queue($0, in: topology) }
+    let queues = topology.queues.filter(route.covers).map { queue($0, in: topology) }
     let policies = topology.policies(ofOperator: false).map { policy($0) }
     let operatorPolicies = topology.policies(ofOperator: true).map { operatorPolicy($0) }
     sections.append(JSONMember("route", .string(route.rawValue)))
@@ -25,7 +25,7 @@ struct ExpectedDefinitions {
     add("policies", policies)
     add("parameters", operatorPolicies + topology.exported("parameters").compactMap(Self.link))
     // In place, the script moves the bindings that it finds.
-    if route == .blueGreen { add("bindings", Self.lastingBindings(of: topology)) }
+    if route == .blueGreen { add("bindings", topology.proposed("bindings")) }
     add("converted", topology.proposal.queues.map { Self.conversion(of: $0, in: topology) })
     add("ignored_queues", topology.ignoredPatterns.map(JSONValue.string))
     add("hidden_keys", hiddenKeys.sorted().map(JSONValue.string))
@@ -48,6 +48,7 @@ struct ExpectedDefinitions {
   {
     [
       "vhost": .string(queue.vhost), "name": .string(queue.name),
+      "durable": .bool(queue.entry["durable"] != false),
       "arguments": withoutSecrets(queue.entry["arguments"])
         .replacing("x-queue-type", with: .string(queue.declaredType)),
       "limited_targets": .texts(queue.deadLetterTargets.compactMap { limited[$0] }),
@@ -89,14 +90,6 @@ struct ExpectedDefinitions {
       "component": .string(component), "vhost": entry["vhost"] ?? "/", "name": entry["name"] ?? "",
       "value": .object(keys.compactMap { key in value?[key].map { JSONMember(key, $0) } }),
     ]
-  }
-
-  private static func lastingBindings(of topology: MigrationTopology) -> [JSONValue] {
-    let temporary = Set<[String?]>(
-      topology.queues.filter(\.isTemporary).map { [$0.vhost, $0.name] })
-    return topology.proposed("bindings").filter {
-      !temporary.contains([$0.text("vhost"), $0.text("destination")])
-    }
   }
 
   /// The effective policy of a queue once it is a quorum queue; null if that is not certain.

@@ -34,8 +34,9 @@ struct InPlaceRoute {
     procedure.lastMove = procedure.steps[procedure.steps.count - 1].id
     addPolicyRemoval()
     addUpgrades(Array(procedure.path[before...]), protecting: classic.filter { !$0.moves })
-    let checks = ["require_headroom all \(batches.asBatches)"] + UpgradeSteps.preflight(&procedure)
-    procedure.addPreflight(of: topology, checks: checks)
+    let checks = ["name_bystanders", "require_headroom all"].map { "\($0) \(batches.asBatches)" }
+    let upgradeChecks = UpgradeSteps.preflight(&procedure)
+    procedure.addPreflight(of: topology, checks: checks + upgradeChecks)
   }
 
   private mutating func addPreparation() {
@@ -67,8 +68,7 @@ struct InPlaceRoute {
       Step(
         id: "policies", title: "Add the policies for quorum queues",
         reason: "A quorum queue ignores a policy with ha-mode, including its limits, so each gets "
-          + "a copy. Queues that dead-letter get the at-least-once strategy. No classic "
-          + "queue changes.",
+          + "a copy. No classic queue changes.",
         before: ["require_unchanged"],
         commands: (isRelaxed ? ["allow_redeclaration \(file)"] : [])
           + ["set_policies new_policies \(file)"],

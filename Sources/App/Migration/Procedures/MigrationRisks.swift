@@ -8,13 +8,13 @@ struct MigrationRisks {
   private(set) var sentences: [String] = []
 
   init(of procedure: Procedure, _ topology: MigrationTopology) {
-    let durable = topology.queues.filter { !$0.isTemporary }
+    let durable = topology.queues.filter(procedure.route.covers)
     let isInPlace = procedure.route == .inPlace
     let restarts = isInPlace && procedure.path.count > 1
     if restarts || !isInPlace {
       add(
         "Temporary queues lose their messages, and their clients must declare them again",
-        topology.queues.filter(\.isTemporary))
+        topology.queues.filter { !procedure.route.covers($0) })
       add(
         "These queues stay classic. From RabbitMQ 4 on they have no replica, and a restart of "
           + "their node loses messages that are not persistent",
@@ -25,24 +25,28 @@ struct MigrationRisks {
         + "moves nor protects their messages", names: topology.ignoredPatterns)
     if !isInPlace {
       add("The messages of streams are not carried over", durable.filter { $0.type == .stream })
+      sentences.append("Retained MQTT messages are not carried over.")
     }
     addLimits(of: durable)
     addRoutes(of: procedure, topology)
-    if restarts {
-      add(
-        "Messages that these queues dead-letter while a node restarts may be lost. To prevent "
-          + "that, a queue must be a quorum queue with dead-letter-strategy at-least-once, which "
-          + "Stoat sets only if a length limit has overflow reject-publish",
-        durable.filter {
-          !$0.deadLetterTargets.isEmpty && !$0.getsSafeDeadLetters
-            && $0.settings["dead-letter-strategy"] != .string("at-least-once")
-        })
-    }
     add(
-      "These queues get at-least-once dead-lettering, so they keep a dead letter that no queue "
-        + "takes instead of dropping it", durable.filter(\.getsSafeDeadLetters))
+      "These queues keep at-most-once dead-lettering, so a dead letter can be lost while its "
+        + "target elects a leader or a node restarts. The at-least-once strategy prevents that, "
+        + "but then unroutable dead letters stay, and block those behind them",
+      durable.filter {
+        !$0.deadLetterTargets.isEmpty
+          && $0.settings["dead-letter-strategy"] != .string("at-least-once")
+      })
     addLinks(of: topology, isInPlace: isInPlace)
     addClients(of: procedure, topology)
+    sentences.append(
+      "Besides the queue types, the script changes only this. Quorum queues get copies of your "
+        + "policies, which spread their leaders and turn reject-publish-dlx into reject-publish. "
+        + "Arguments and policy keys that the new type or version refuses are removed. Clients "
+        + "may redeclare a quorum queue as a classic one; on 3.x that sets the default queue type "
+        + "of a virtual host that has none. The way back keeps those two settings. Unlike a "
+        + "classic queue, a quorum queue obeys a policy's delivery-limit and dead-letter-strategy, "
+        + "and may accept a few messages beyond a reject-publish limit.")
   }
 
   private mutating func addLimits(of queues: [MigrationTopology.Queue]) {
@@ -55,9 +59,9 @@ struct MigrationRisks {
         + "made room. For a queue without consumers, --overflow lets the limit apply instead",
       queues.filter(\.hasLengthLimit))
     add(
-      "A client that catches up after the pause may publish faster than usual, and overflow these "
-        + "queues",
-      queues.filter(\.dropsAtLimit))
+      "These queues can overflow if their consumers pause along with another batch, or if a client "
+        + "publishes faster than usual after the pause",
+      queues.filter(\.hasLengthLimit))
   }
 
   /// What the routes of messages lose.
@@ -126,8 +130,8 @@ struct MigrationRisks {
   private mutating func addClients(of procedure: Procedure, _ topology: MigrationTopology) {
     sentences.append(
       "Some messages may be delivered twice or out of order. A moved message keeps its exchange, "
-        + "routing key and properties. Its expiration and its delivery count start again, and "
-        + "its dead letter is no longer routed by its BCC keys.")
+        + "routing key and AMQP 0-9-1 properties. Its expiration and its delivery count start "
+        + "again, and its dead letter is no longer routed by its BCC keys.")
     if !procedure.conversionRelease.has(.relaxedRedeclaration) {
       sentences.append(
         "On RabbitMQ \(procedure.conversionRelease), a client that declares a moved queue must "

@@ -13,6 +13,11 @@ package struct Procedure: Sendable {
     case inPlace = "in-place"
     /// Moves the clients and messages to a second cluster.
     case blueGreen = "blue-green"
+
+    /// Whether the script looks after the messages of this queue.
+    package func covers(_ queue: MigrationTopology.Queue) -> Bool {
+      self == .blueGreen ? queue.outlivesClients : !queue.isTemporary
+    }
   }
 
   /// One step. Its lines are shell commands, which call the functions in Assets/functions.sh.
@@ -67,7 +72,7 @@ package struct Procedure: Sendable {
   package init(_ topology: MigrationTopology, route: Route, nodes: Int, stops: [BrokerRelease])
     throws
   {
-    try Self.checkNames(in: topology)
+    try Self.checkNames(in: topology, on: route)
     (self.route, self.nodes) = (route, nodes)
     let isUpgrade = route == .blueGreen || !topology.target.matches(topology.release)
     path = [topology.release] + stops + (isUpgrade ? [topology.target] : [])
@@ -110,9 +115,9 @@ package struct Procedure: Sendable {
     name.removingBytePrefix(prefix + "backlog.") ?? name.removingBytePrefix(prefix + "incoming.")
   }
 
-  private static func checkNames(in topology: MigrationTopology) throws {
+  private static func checkNames(in topology: MigrationTopology, on route: Route) throws {
     let names =
-      topology.queues.filter { !$0.isTemporary }.map { ($0.name, "queue") }
+      topology.queues.filter(route.covers).map { ($0.name, "queue") }
       + topology.vhosts.map { ($0, "virtual host") } + topology.links.map { ($0.name, "parameter") }
       + topology.policies(ofOperator: false).map { ($0.text("name") ?? "", "policy") }
     if let shovel = topology.links.first(where: \.isAmbiguous) {

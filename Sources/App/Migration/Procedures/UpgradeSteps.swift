@@ -101,13 +101,19 @@ struct UpgradeSteps {
     // An upgrade within a series enables flags twice, so the second step names the whole version.
     let isFirst = versions.first { $0.series == release.series } == release
     let id = "flags-" + Self.suffix(isFirst ? release.series : release)
+    let before = [OperatorAction.approve.line(id), "require_unchanged"]
+    guard release.series < versions[versions.count - 1].series else {
+      return Step(
+        id: id, title: "Leave the feature flags of \(release) as they are",
+        reason: "This migration does not need them. Enable them before your next upgrade.",
+        before: before, wayBack: nil)
+    }
     let khepri = release.has(.khepriByDefault) ? " This moves the metadata to Khepri." : ""
     return Step(
       id: id, title: "Enable the feature flags of \(release)",
       reason: "The next version does not start unless they are enabled. A feature flag cannot be "
         + "disabled again." + khepri,
-      before: [OperatorAction.approve.line(id), "require_unchanged"],
-      commands: ["run old rabbitmqctl enable_feature_flag all"],
+      before: before, commands: ["run old rabbitmqctl enable_feature_flag all"],
       check: ["require_feature_flags"], wayBack: nil)
   }
 

@@ -23,6 +23,7 @@ package struct RehearsalPlan: Sendable {
   let setup: MigrationSetup
   /// Nil if the user's programs are the clients.
   let load: LoadPlan?
+  let droppingDeadLetters: Set<QueueName>
   /// What each run stores, before it has its queues and faults.
   let recorded: TestPlan
   /// Each run but the first has one.
@@ -78,10 +79,10 @@ package struct RehearsalPlan: Sendable {
       accepted: Self.accepted(by: input))
     recorded = Self.recordedPlan(plan, of: setup.application)
     let routes = RouteMap(setup, template: recorded.queues[0], release: versions.source)
-    load =
-      hasOwnClients
-      ? LoadPlan(topology, setup: setup, routes: routes, rate: input.rate, backlog: input.backlog)
-      : nil
+    let traffic = LoadPlan(
+      topology, setup: setup, routes: routes, rate: input.rate, backlog: input.backlog)
+    load = hasOwnClients ? traffic : nil
+    droppingDeadLetters = traffic.droppingDeadLetters
     settingsCheck = try await SettingsCheck(
       files.nodeFiles?.written ?? [], from: versions.installation, to: versions.upgrades)
     injections = try Injection.list(input.inject, in: tested)

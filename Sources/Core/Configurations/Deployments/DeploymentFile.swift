@@ -65,7 +65,8 @@ package struct DeploymentFile {
       file: source.name, line: nil,
       problem: "expected a RabbitmqCluster, Topology Operator resources, Bitnami Helm values, or a "
         + "ConfigMap or Secret with rabbitmq.conf or definitions"
-        + (kinds.isEmpty ? "" : "; found the kinds " + kinds.joined(separator: ", ")))
+        + (kinds.isEmpty ? "" : "; found the kinds " + kinds.joined(separator: ", "))
+        + ". For any other chart or Helm release, pass the output of helm template")
   }
 
   private func parse() throws(DocumentError) -> [YAMLNode] {

@@ -82,14 +82,54 @@ struct HelmValues {
       }
   }
 
+  /// Refuses values in which the nodes' settings may stand where Stoat does not read them.
+  private func checkUnambiguous(in file: DeploymentFile) throws(DocumentError) {
+    let advice = "; pass the output of helm template instead"
+    let own = HelmValues(charts: [document], path: "")
+    // The chart before version 7 has its image at the top level too, but calls the count replicas.
+    let hasOwnNodes = own.isNamedRabbitMQ && document["replicaCount"] != nil
+    if charts.count > 1, own.isDistinctive || hasOwnNodes || document["extraConfiguration"] != nil {
+      throw file.failure(
+        at: root.line, "both the top level and \(path) look like values of RabbitMQ" + advice)
+    }
+    let rival = own.subcharts.first {
+      path == "rabbitmq" && $0.charts.count == 2 && $0.path != path && $0.isEnabled
+        && $0.path.lowercased().contains("rabbit") && $0.hasChartKeys
+    }
+    if let rival {
+      throw file.failure(
+        at: root.line, "both \(rival.path) and \(path) look like values of RabbitMQ" + advice)
+    }
+    guard isEnabled else {
+      throw file.failure(at: root.line, "the chart in \(path) is disabled" + advice)
+    }
+    var level = root.members.filter { !Self.keys.contains($0.name) }
+    for _ in 1...3 {
+      if let (name, node) = level.first(where: { Self.isSetting($0.name, $0.value) }) {
+        throw file.failure(
+          at: node.line, "\(name.prefix(80)) is not a setting of Bitnami's chart" + advice)
+      }
+      level = Array(level.lazy.flatMap(\.value.members).prefix(Self.mostSearched))
+    }
+  }
+
+  /// Whether a value chooses the partition handling, or has lines of rabbitmq.conf.
+  private static func isSetting(_ name: String, _ node: YAMLNode) -> Bool {
+    guard let text = node.scalar, !node.isEmpty else { return false }
+    let key = name.lowercased().filter(\.isLetter)
+    return key.contains("partitionhandling") || text.contains("cluster_partition_handling")
+      || (key.contains("conf") && text.contains(" = ") && !key.contains("definition"))
+  }
+
   func read(into file: inout DeploymentFile) throws(DocumentError) {
+    try checkUnambiguous(in: file)
     let name = file.source.name
     try file.read(replicas: root["replicaCount"] ?? document["replicas"])
     file.checkSpelling(
       in: root, of: ["replicaCount", "clustering", "extraConfiguration", "advancedConfiguration"])
     if file.replicas == nil {
       file.warnings.append(
-        "\(name) has no replicaCount; the chart's default is 1, but Stoat's is 3")
+        "\(name) has no replicaCount in \(path); the chart's default is 1, but Stoat's is 3")
     }
     if root["clustering"]?["partitionHandling"] == nil, root["configuration"] == nil,
       root["extraConfiguration"] == nil

@@ -58,6 +58,13 @@ package struct QueueInventory: Sendable {
     }
     let queues = try sortedQueues()
     if queues.isEmpty { warnings.append("\(source.name) has no queues") }
+    let listed = Set(file.entries("vhosts").map(\.id.name))
+    if !listed.isEmpty, let stray = queues.first(where: { !listed.contains($0.vhost) }) {
+      let others = Set(queues.map(\.vhost)).subtracting(listed).count - 1
+      warnings.append(
+        "\(source.name): the virtual host \(stray.vhost) of the queue \(stray.name) is not listed "
+          + "under vhosts\(others > 0 ? ", nor are \(others) more" : ""); check its spelling")
+    }
     if file.isOfOneVhost {
       warnings.append(
         "\(source.name) names no virtual host; import the proposal into yours with the "

@@ -53,9 +53,11 @@ struct DefinitionsFile {
     var flags: [String] { omitted.filter { $0.source == .definitions }.map(\.key) }
     /// Whether it is of the kind that RabbitMQ 4.3 refuses by default.
     var isTransient: Bool { flags.contains("non-durable") && !flags.contains("exclusive") }
-    /// Whether an import cannot create it.
+    /// Whether an import must not create it. An auto-delete queue that gets no consumer would
+    /// collect messages for ever.
     var isDeclaredOnlyByClients: Bool {
-      flags.contains("exclusive") || QueueOwner(ofName: name) == .server || exclusion == .ignored
+      flags.contains("exclusive") || flags.contains("auto_delete")
+        || QueueOwner(ofName: name) == .server || exclusion == .ignored
     }
   }
 

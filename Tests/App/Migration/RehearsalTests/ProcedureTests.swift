@@ -4,6 +4,7 @@ import Environment
 import Features
 import Harness
 import Program
+import RecordingProxy
 import Report
 import Requests
 import TestNeeds
@@ -98,6 +99,36 @@ import Testing
     for (topic, queue) in [("expire if", "alerts"), ("x-death", "late"), ("hash", "shard")] {
       #expect(risks.contains { $0.contains(topic) && $0.hasSuffix(": \(queue).") }, "\(topic)")
     }
+  }
+
+  @Test(arguments: ["in-place", "blue-green"])
+  func theDeadLetterStrategyStays(route: String) async throws {
+    let source: JSONValue = ["x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead"]
+    let lost: JSONValue = ["x-dead-letter-exchange": "amq.direct"]
+    let plan = try await plan(export([("a", source), ("b", lost), ("dead", [:])]), route: route)
+    let files = String(decoding: plan.procedure.files.flatMap(\.bytes), as: UTF8.self)
+    #expect(!files.contains("dead-letter-strategy") && !files.contains("reject-publish"))
+    #expect(plan.droppingDeadLetters.map(\.name) == ["b"])
+  }
+
+  @Test(arguments: [("4.2.5", ["flags-3-13"]), ("4.3.6", ["flags-3-13", "flags-4-2"])])
+  func onlyALaterUpgradeEnablesFeatureFlags(target: String, expected: [String]) async throws {
+    let steps = try await plan(export([("a", [:])])) { $0.targetVersion = target }.procedure.steps
+    let enabling = steps.filter { $0.commands.contains { $0.contains("enable_feature_flag") } }
+    #expect(enabling.map(\.id) == expected && steps.last?.id.hasPrefix("flags-4-") == true)
+  }
+
+  @Test func blueGreenCreatesAndCarriesTheQueuesThatOutliveTheirClients() async throws {
+    let export = """
+      {"rabbit_version": "3.13.7", "queues": [
+        {"vhost": "/", "name": "a"}, {"vhost": "/", "name": "mqtt-subscription-aqos1"},
+        {"vhost": "/", "name": "pod-1", "auto_delete": true}, {"vhost": "/", "name": "amq.gen-1"},
+        {"vhost": "/", "name": "tasks", "durable": false}]}
+      """
+    let plan = try await plan(export, route: "blue-green")
+    let carried = ["a", "mqtt-subscription-aqos1", "tasks"]
+    #expect(words("queues_1", in: plan) == ["/"] + carried)
+    #expect(plan.whole.proposed("queues").map { $0.text("name") } == carried)
   }
 
   @Test func aQueueThatDeadLettersByNameIsEmptiedWithItsTarget() async throws {

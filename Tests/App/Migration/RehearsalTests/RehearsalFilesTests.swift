@@ -1,3 +1,4 @@
+import Applications
 import RunFiles
 import CanonicalJSON
 import Evidence
@@ -57,6 +58,19 @@ import Testing
       try files.collection.directory.write(Array(edited.utf8), to: files.path(file))
     }
     #expect(statuses(of: files).first == (file.isEmpty ? .passed : .failed))
+  }
+
+  /// The script stopped with the exit code of a finding, whatever its last line says.
+  @Test(.needs(.time)) func theExitCodeOfTheScriptIsStored() throws {
+    let directory = try BundleAccess.open(
+      ProjectFiles.root + "/Tests/Fixtures/rehearsal-3.tar.gz", accepting: [.run, .rehearsal])
+    let files = try #require(RehearsalFiles(at: directory))
+    #expect(statuses(of: files).first == .passed)
+    let text = try Paths.text(of: files.path("run-1/apps/record.json"))
+    let reworded = try JSONValue(parsing: text.replacing("--accept", with: ""))
+    let record = try ApplicationRecord(JSONReader(reworded, path: "$"))
+    #expect(record.version == 5)
+    #expect(record.migration?.executions.first?.offersAcceptance == true)
   }
 
   @Test(.needs(.time)) func anOverloadedMachineQualifiesThePauses() throws {

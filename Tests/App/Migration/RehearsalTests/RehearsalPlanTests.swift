@@ -117,7 +117,8 @@ import Testing
 
   @Test func programsFindTheArgumentsThatTheyDeclare() async throws {
     let plan = try await plan { $0.plan.applications = ["true"] }
-    #expect(plan.topology.queues.map(\.settings) == plan.whole.queues.map(\.settings))
+    let lasting = plan.whole.queues.filter(\.outlivesClients)
+    #expect(plan.topology.queues.map(\.settings) == lasting.map(\.settings))
   }
 
   @Test(arguments: [

@@ -133,6 +133,14 @@ import YAMLDocuments
     ("kind: Configmap\ndata: {rabbitmq.conf: heartbeat = 1}\n", 1, "\"ConfigMap\""),
     ("replicaCount: 4\nrabbitmq: {enabled: false}\n", nil, "RabbitmqCluster"),
     (chart(if: ".Values.unknown"), 7, ".Values.unknown"),
+    ("clustering: {partitionHandling: ignore}\nrabbitmq: {replicaCount: 3}\n", 2, "helm template"),
+    ("extraConfiguration: a = 1\nrabbitmq: {extraPlugins: Quince}\n", 2, "helm template"),
+    ("replicaCount: 3\ncustomConfig: heartbeat = Quince\n", 2, "helm template"),
+    ("replicaCount: 3\nrabbitmqClusterPartitionHandling: Quince\n", 2, "helm template"),
+    ("replicaCount: 3\na:\n  b: cluster_partition_handling=Quince\n", 3, "helm template"),
+    ("rabbitmq: {enabled: false, extraConfiguration: a = 1}\n", 1, "is disabled"),
+    ("rabbitmq: {replicaCount: 3}\nrabbitmq-events: {replicaCount: 5}\n", 1, "helm template"),
+    ("kind: HelmRelease\nspec: {values: {replicaCount: 5}}\n", nil, "helm template"),
     (
       "extraConfiguration: |\n  heartbeat = " + String(repeating: "{{ .Values.x }}", count: 200)
         + "\nx: " + String(repeating: "a", count: 10_000), 2, "expand to more than"

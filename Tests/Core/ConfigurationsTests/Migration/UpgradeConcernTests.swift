@@ -20,7 +20,7 @@ import Testing
   ])
   func aClassicQueueLosesItsConsumerTimeout(target: String, stays: Bool, isRefused: Bool) throws {
     let timed: JSONValue = [
-      "name": "a", "auto_delete": .bool(stays), "arguments": ["x-consumer-timeout": 60_000],
+      "name": "a", "durable": .bool(!stays), "arguments": ["x-consumer-timeout": 60_000],
     ]
     let found = try inventory([timed, queue("b")], target: target)
     let keys = found.survey.groups.flatMap(\.concerns).map(\.key)
@@ -28,6 +28,13 @@ import Testing
     let proposal = try #require(MigrationProposal(found))
     let text = String(decoding: proposal.export, as: UTF8.self)
     #expect(text.contains("x-consumer-timeout") != isRefused)
+  }
+
+  @Test(arguments: [(["/", "shop"], false), (["/"], true), (["/", "Shop"], true), ([], false)])
+  func aVirtualHostThatTheExportDoesNotListGetsAWarning(listed: [String], warns: Bool) throws {
+    let vhosts = JSONMember("vhosts", .array(listed.map { ["name": .string($0)] }))
+    let found = try inventory([queue("a"), ["name": "b", "vhost": "shop"]], rest: [vhosts])
+    #expect(found.warnings.contains { $0.contains("virtual host shop of the queue b") } == warns)
   }
 
   @Test(arguments: [

@@ -12,6 +12,7 @@ say() {
 # The message is printed last, after the lock is released.
 die() {
   failure=$*
+  [[ ${answer:-} != findings ]] || exit "$accept_status"
   exit 1
 }
 
@@ -50,8 +51,8 @@ evaluate() {
 }
 
 # attempt CLUSTER MODULE FUNCTION [ARGUMENT...]: calls a function of the Erlang modules below. Sets
-# $answer to ok, wait or stop, and $value to the result or the reason. A call to the old cluster
-# also stores the position, and fails if this script has lost the lock.
+# $answer to ok, wait, stop or findings, and $value to the result or the reason. A call to the old
+# cluster also stores the position, and fails if this script has lost the lock.
 attempt() {
   local cluster=$1 request output note
   shift

@@ -10,7 +10,7 @@ usage: migrate.sh --check                       check the cluster, and change no
        migrate.sh [--until STEP] [--confirm]    run the remaining steps
        migrate.sh --back [--confirm]            undo the steps, the last one first
        migrate.sh --list                        show the steps and which are done
-       migrate.sh --clean-up                    remove the progress, and with it the way back
+       migrate.sh --clean-up                    remove the progress, the way back and the modules
 
 The script stops at the first failed check. Run it again to resume. When a step needs an operator,
 it asks on the terminal; without one it exits with 3, and --confirm then says that it is done.
@@ -26,6 +26,8 @@ Environment:
                    "ssh mq1 sudo" or "kubectl exec -i mq-0 --" (default: nothing)
   OLD_URI          for blue-green: AMQP URIs without a virtual host, separated by commas, with which
                    the new cluster reaches the old one
+  MIGRATE_ACCEPT_STATUS
+                   the exit code for a stop that --accept overrides (default: 1)
   MIGRATE_HOOK     a program that does the operator's actions; runbook.md lists its arguments
   MIGRATE_IGNORE   a virtual host that the export does not have, and that you leave as it is
   MIGRATE_NODES    the names of all nodes, in the order of their upgrade (default: alphabetical)
@@ -200,6 +202,8 @@ remove_progress() {
   ! uses_new_cluster || ask new progress clean_up
   ask old progress clean_up
   has_lock=0
+  evaluate old unload '' >/dev/null
+  [[ ${NEW:-} == "${OLD:-}" ]] || evaluate new unload '' >/dev/null
 }
 
 clean_up() {
@@ -298,13 +302,16 @@ read_options() {
   timeout=${MIGRATE_TIMEOUT:-3600}
   [[ $timeout =~ ^[0-9]+$ ]] || die "MIGRATE_TIMEOUT must be a number of seconds"
   timeout=$((10#$timeout))
+  accept_status=${MIGRATE_ACCEPT_STATUS:-1}
+  [[ $accept_status =~ ^[1-9][0-9]?$ ]] || die "MIGRATE_ACCEPT_STATUS must be from 1 to 99"
   old_uri=${OLD_URI:-}
   old_uri=${old_uri//[$'\r\n']/}
   MIGRATE_NODES=${MIGRATE_NODES:+${MIGRATE_NODES//[[:space:]]/ }}
 }
 
 main() {
-  failure='' has_lock=0 position='' stored_position='' log='' mode='' patience='' while_waiting=''
+  answer='' failure='' has_lock=0 position='' stored_position='' log=''
+  mode='' patience='' while_waiting=''
   trap on_exit EXIT
   trap 'interrupt 129' HUP
   trap 'interrupt 130' INT

@@ -28,6 +28,9 @@ require_headroom() { ask old preflight headroom "$@"; }
 # require_safe_pause QUEUES: no queue would lose messages through the pause or the conversion.
 require_safe_pause() { ask old hazards check "$@"; }
 
+# name_bystanders QUEUES: prints the queues outside a batch that its pause can expire or overflow.
+name_bystanders() { ask old hazards bystanders "$@"; }
+
 # verify_queues CLUSTER: each has the expected type, arguments, effective policy and bindings, and
 # none has overflowed. The old cluster is verified after every step.
 verify_queues() { ask "$1" progress verify step; }

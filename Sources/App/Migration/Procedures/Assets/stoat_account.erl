@@ -56,26 +56,19 @@ judge(#{vhost := Vhost, from := From, to := To, start := Start} = Transfer, Stat
     IsAtRest = is_only_filled(Transfer) andalso is_integer(Arrived),
     Moved = if IsWhole -> Confirmed; IsAtRest -> Arrived; true -> unknown end,
     Missing = case minus(Taken, Moved) of unknown -> 0; Difference -> max(0, Difference) end,
-    {Expired, IsAssumed} = expired(Missing, Transfer, Status, Views),
-    HasRequeued = not IsWhole orelse maps:get(has_requeued, Status, false)
-        orelse maps:get(has_unacked, Status, false),
+    Expired = min(Missing, most_expired(Transfer, Status, Views)),
     Problems =
-        [text("~b of ~b messages left the source, but were not moved~s",
-              [Missing - Expired, Ready, ["; neither it nor a moved message has a TTL"
-                                          || not may_expire(Transfer, Status)]])
+        [text("~b of ~b messages left the source, but were not moved", [Missing - Expired, Ready])
          || Missing > Expired]
         ++ [text("its holding queue confirmed ~b messages, but grew by ~b", [Confirmed, Arrived])
-            || IsAtRest, Arrived < Confirmed]
-        ++ [text("its transfer was interrupted, and ~b messages reached a delivery limit", [Count])
-            || HasRequeued, is_integer(maps:get(delivery_limit, Transfer)),
-               Count <- [dropped(delivery_limit, Transfer, Views)], Count > 0],
+            || IsAtRest, Arrived < Confirmed],
     MayOverflow = maps:is_key({Vhost, element(2, To)}, fetch(overflowing)),
     Proof = if
         Problems =/= [] -> failed;
         MayOverflow -> overflow;
         Moved =:= unknown -> restarted;
-        IsAssumed -> assumed_expiry;
-        Arrived =:= Moved, Taken =:= Moved + Expired -> exact;
+        Expired > 0 -> assumed_expiry;
+        Arrived =:= Moved, Taken =:= Moved -> exact;
         IsAtRest -> arrivals;
         true -> confirms
     end,
@@ -85,37 +78,23 @@ judge(#{vhost := Vhost, from := From, to := To, start := Start} = Transfer, Stat
 minus(Left, Right) when is_integer(Left), is_integer(Right) -> Left - Right;
 minus(_, _) -> unknown.
 
-%% How many of the missing messages expired, and whether that is an assumption. The broker counts
-%% by queue type, so a larger count includes other queues. It then excuses only a source with a TTL.
-expired(0, _, _, _) -> {0, false};
-expired(Missing, Transfer, Status, Views) ->
-    Counted = dropped(expired, Transfer, Views),
-    IsCovered = Counted > Missing orelse is_uncounted(Transfer, Views),
-    case may_expire(Transfer, Status) of
-        _ when Counted =:= Missing -> {Missing, false};
-        true when IsCovered -> {Missing, true};
-        true -> {Counted, false};
-        false -> {0, false}
-    end.
-
-may_expire(#{name := Name, from := {_, Names}, start := #{source := Source}}, Status) ->
-    lists:member(Name, Names)
-        andalso (maps:get(has_ttl, Source, false) orelse maps:get(has_expiration, Status, false)).
-
-%% A restart resets a node's counters, and versions before 3.10 have none.
-is_uncounted(#{from := {Side, _}, start := #{counters := Before}}, Views) ->
-    #{counters := Now} = maps:get(Side, Views),
-    stoat_broker:has_restarted(Before, Now) orelse lists:member([], maps:values(Now)).
-
-%% What all queues of the source's type dropped for this reason. Holding queues drop none.
-dropped(Reason, #{name := Name, from := {Side, Names}, start := Start}, Views) ->
+%% An upper bound, because the broker counts expiries by queue type. Holding queues drop none.
+most_expired(#{name := Name, from := {Side, Names}, start := Start}, Status, Views) ->
     case {lists:member(Name, Names), maps:get(Side, Views), Start} of
-        {true, #{counters := Now}, #{counters := Before, source := #{type := Type}}} ->
-            stoat_broker:counted_since(Before, Now, fun(Why, Of, _) ->
-                Why =:= Reason andalso Of =:= Type
-            end);
+        {true, #{counters := Now}, #{counters := Before, source := #{type := Type} = Source}} ->
+            MayExpire = maps:get(has_ttl, Source) orelse maps:get(has_expiration, Status, false),
+            case MayExpire andalso is_uncounted(Before, Now) of
+                true -> infinity;
+                false -> stoat_broker:counted_since(Before, Now, fun(Why, Of, _) ->
+                    {Why, Of} =:= {expired, Type}
+                end)
+            end;
         _ -> 0
     end.
+
+%% A restart resets a node's counters, and versions before 3.10 have none.
+is_uncounted(Before, Now) ->
+    stoat_broker:has_restarted(Before, Now) orelse lists:member([], maps:values(Now)).
 
 add_proof({Transfer, #{proof := Proof, moved := Moved, expired := Expired}}, Proofs) ->
     Direction = case Transfer of
@@ -153,12 +132,14 @@ print(_) ->
     [note("proof: ~ts: ~ts", [label(Queue), describe(Entries)])
      || {Queue, Entries} <- lists:sort(maps:to_list(fetch(proofs))),
         Entries =/= [] orelse not fetch(is_carried)],
-    Causes = #{expired => "expired", delivery_limit => "reached a delivery limit"},
-    [note("meanwhile, ~b messages ~s in the cluster's queues without a dead-letter exchange",
-          [Count, maps:get(Reason, Causes)])
-     || {Reason, Count} <- maps:to_list(fetch(dropped)), Count > 0],
-    [note("accepted: ~ts may have dropped messages at its length limit", [label(Queue)])
-     || Queue <- maps:keys(fetch(overflowing))],
+    Causes = #{expired => "expired", delivery_limit => "reached a delivery limit",
+               overflow => "exceeded a length limit", unroutable => "reached no queue"},
+    Fates = #{disabled => "dropped", at_most_once => "dead-lettered, and lost if unroutable"},
+    [note("~s: ~b messages ~s during the steps; the broker does not count that by queue",
+          [maps:get(Strategy, Fates), Count, maps:get(Reason, Causes)])
+     || {{Reason, Strategy}, Count} <- maps:to_list(fetch(dropped)), Count > 0],
+    [note("full: ~ts may have dropped or rejected messages at its length limit", [label(Queue)])
+     || Queue <- maps:keys(maps:merge(fetch(overflowing), fetch(filled)))],
     [note("accepted: ~ts", [Text]) || {_, Text} <- fetch(accepted)],
     [note("unexplained: ~ts", [Text]) || Text <- fetch(unexplained)],
     {text, integer_to_binary(length(fetch(unexplained)))}.
@@ -174,5 +155,5 @@ proof(arrivals) -> "confirmed, and counted at the destination";
 proof(confirms) -> "confirmed while clients ran";
 proof(restarted) -> "confirmed; the count is incomplete, because a node restarted";
 proof(assumed_expiry) -> "confirmed; expiry is assumed, as the broker does not count it by queue";
-proof(overflow) -> "not proved, because of --overflow";
+proof(overflow) -> "not proved, because its length limit may apply";
 proof(failed) -> "the counts differ".

@@ -153,9 +153,10 @@ recreate(Arguments) ->
     Queues = stoat_command:queues(Arguments),
     stoat_watch:watch(Queues),
     stoat_broker:import(#{queues => [
-        #{vhost => Vhost, name => Name, durable => true, auto_delete => false,
-          arguments => maps:get({<<"queue">>, Vhost, Name}, fetch(expected))}
-        || {Vhost, Name} <- Queues, not stoat_broker:exists({Vhost, Name})]}).
+        #{vhost => Vhost, name => Name, durable => maps:get(<<"durable">>, Fact, true),
+          auto_delete => false, arguments => maps:remove(<<"durable">>, Fact)}
+        || {Vhost, Name} <- Queues, not stoat_broker:exists({Vhost, Name}),
+           Fact <- [maps:get({<<"queue">>, Vhost, Name}, fetch(expected))]]}).
 
 %% On the new cluster: the queues that have messages or a transfer, with one argument per line.
 list_filled(Arguments) ->
@@ -200,27 +201,42 @@ await_no_clients(Vhosts) ->
 %% Looks at every queue that the script does not move, in the named virtual hosts or in all.
 require_nothing_left([Cluster | Vhosts]) ->
     stoat_broker:require_healthy(),
-    Others = [{Queue, stoat_broker:type(Found)}
-              || Found <- stoat_broker:queues(),
-                 {Vhost, Name} = Queue <- [stoat_broker:name(Found)],
-                 Vhosts =:= [] orelse lists:member(Vhost, Vhosts),
-                 stoat_broker:type(Found) =:= <<"stream">> orelse
-                     string:prefix(Name, "federation: ") =/= nomatch orelse
-                     not (maps:is_key({<<"queue">>, Vhost, Name}, fetch(expected))
-                          orelse maps:is_key(Queue, fetch(holding)))],
-    [note("not moved: the stream ~ts", [label(Queue)]) || {Queue, <<"stream">>} <- Others],
-    {Lasting, Temporary} = lists:partition(
-        fun({Queue, _}) -> stoat_broker:is_lasting(stoat_broker:lookup(Queue)) end,
-        [{Queue, Total} || {Queue, Type} <- Others, Type =/= <<"stream">>,
-                           Total <- [stoat_broker:total(Queue)], Total > 0]),
-    [note("not moved: ~ts is temporary, and has ~b messages", [label(Queue), Total])
-     || {Queue, Total} <- Temporary],
+    Hosts = case Vhosts of [] -> rabbit_vhost:list_names(); _ -> Vhosts end,
+    Others = [Queue || Found <- stoat_broker:queues(),
+                       {Vhost, Name} = Queue <- [stoat_broker:name(Found)],
+                       lists:member(Vhost, Hosts),
+                       stoat_broker:type(Found) =:= <<"stream">> orelse
+                           string:prefix(Name, "federation: ") =/= nomatch orelse
+                           not (maps:is_key({<<"queue">>, Vhost, Name}, fetch(expected))
+                                orelse maps:is_key(Queue, fetch(holding)))],
+    {Ignored, Left} = lists:partition(
+        fun({Queue, _}) -> stoat_broker:is_ignored(Queue) end,
+        [{Queue, Total} || Queue <- Others, Total <- [stoat_broker:total(Queue)],
+                           Total > 0 orelse Cluster =:= <<"old">> andalso is_missed(Queue)]),
+    [note("not moved: ~ts is ignored, and has ~b messages", [label(Queue), Total])
+     || {Queue, Total} <- Ignored],
     stoat_progress:report(
-        [{{left, Queue}, text("~ts is not migrated, so its ~b messages stay in the ~s cluster",
-                              [label(Queue), Total, Cluster])} || {Queue, Total} <- Lasting]
+        [{{left, Queue}, text("~ts is not migrated; it and its ~b messages stay in the ~s cluster",
+                              [label(Queue), Total, Cluster])} || {Queue, Total} <- Left]
         ++ [{{left, Queue}, text("no step has carried ~ts, so any message that it has stays in the "
                                  "old cluster", [label(Queue)])}
-            || Cluster =:= <<"old">>, Queue <- uncarried()]).
+            || Cluster =:= <<"old">>, Queue <- uncarried()]
+        ++ [{{retained, Vhost}, text("the retained MQTT messages of ~ts stay in the ~s cluster",
+                                     [Vhost, Cluster])} || Vhost <- Hosts, has_retained(Vhost)]).
+
+%% Even an empty one takes its bindings with it, such as the subscriptions of an MQTT session.
+is_missed({Vhost, Name} = Queue) ->
+    stoat_broker:outlives_clients(stoat_broker:lookup(Queue))
+        andalso re:run(Name, "^(amq\\.|federation: )") =:= nomatch
+        andalso not maps:is_key({<<"queue">>, Vhost, Name}, fetch(expected)).
+
+%% Each node keeps them in a table on disk or in memory.
+has_retained(Vhost) ->
+    stoat_broker:has(rabbit_mqtt_util, vhost_name_to_table_name, 1) andalso
+        [] =/= [Size || Store <- [dets, ets],
+                        {_, Size} <- stoat_broker:on_all(
+                            Store, info, [rabbit_mqtt_util:vhost_name_to_table_name(Vhost), size]),
+                        is_integer(Size), Size > 0].
 
 %% The queues of the export that an edited script leaves out. An empty one counts too, because a
 %% rehearsal empties retry queues sooner than the real cluster does.

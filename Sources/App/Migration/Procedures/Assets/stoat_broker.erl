@@ -2,7 +2,8 @@
 %% Reads the state of nodes and queues, in each version of RabbitMQ. A queue is {Vhost, Name}.
 -export([actor/0, members/0, running/0, version/1, call/4, on_all/3, has/3]).
 -export([require_healthy/0, has_majority/0, alarm/0, require_no_alarm/0]).
--export([resource/1, exists/1, lookup/1, name/1, type/1, is_lasting/1, queues/0]).
+-export([resource/1, exists/1, lookup/1, name/1, type/1, queues/0]).
+-export([outlives_clients/1, is_lasting/1, is_ignored/1]).
 -export([policy/1, setting/2, length_limit/1, delivery_limit/1, depth/1, total/1, consumers/1]).
 -export([values/2, bindings/1, import/1, counters/0, counted_since/3, has_restarted/2]).
 -import(stoat_command, [wait/2, stop/2, label/1]).
@@ -85,14 +86,18 @@ type(Found) ->
         Other -> atom_to_binary(Other, utf8)
     end.
 
-%% False for a queue that ends with its client or node, that the server or a plugin declares, or
-%% that the operator ignores.
-is_lasting(Found) ->
-    Declared = "^(amq\\.|mqtt-subscription-|mqtt-will-|stomp-subscription-)",
-    amqqueue:is_durable(Found) andalso not amqqueue:is_auto_delete(Found)
-        andalso amqqueue:get_exclusive_owner(Found) =:= none
-        andalso re:run(element(2, name(Found)), Declared) =:= nomatch
+outlives_clients(Found) ->
+    not amqqueue:is_auto_delete(Found) andalso amqqueue:get_exclusive_owner(Found) =:= none
         andalso not is_ignored(name(Found)).
+
+%% Whether the script looks after it. Non-durable queues, and those that the server or a plugin
+%% declares, come and go, so they count only if the procedure lists them.
+is_lasting(Found) ->
+    {Vhost, Name} = name(Found),
+    Declared = "^(amq\\.|mqtt-subscription-|mqtt-will-|stomp-subscription-)",
+    outlives_clients(Found) andalso
+        (amqqueue:is_durable(Found) andalso re:run(Name, Declared) =:= nomatch
+         orelse maps:is_key({<<"queue">>, Vhost, Name}, stoat_record:fetch(expected))).
 
 is_ignored({_, Name} = Queue) ->
     lists:any(fun(Pattern) -> re:run(Name, Pattern) =/= nomatch end,
@@ -190,13 +195,14 @@ counters() ->
 counters(Node) ->
     Reasons = [{expired, messages_dead_lettered_expired_total},
                {overflow, messages_dead_lettered_maxlen_total},
-               {delivery_limit, messages_dead_lettered_delivery_limit_total}],
-    [{Reason, Type, Strategy, maps:get(Name, Values, 0)}
+               {delivery_limit, messages_dead_lettered_delivery_limit_total},
+               {unroutable, messages_unroutable_dropped_total}],
+    [{Reason, maps:get(queue_type, Label, none), maps:get(dead_letter_strategy, Label, disabled),
+      maps:get(Name, Values)}
      || version(Node) >= [3, 10], has(rabbit_global_counters, overview, 0),
         {Labels, Values} <- maps:to_list(call(Node, rabbit_global_counters, overview, [])),
-        #{queue_type := Type, dead_letter_strategy := Strategy}
-            <- [rabbit_data_coercion:to_map(Labels)],
-        {Reason, Name} <- Reasons].
+        Label <- [rabbit_data_coercion:to_map(Labels)],
+        {Reason, Name} <- Reasons, maps:is_key(Name, Values)].
 
 %% The growth of the counters for which Select(Reason, Type, Strategy) holds.
 counted_since(Before, Now, Select) ->

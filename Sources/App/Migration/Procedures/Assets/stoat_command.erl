@@ -47,7 +47,7 @@ attempt(Command) ->
                 true -> timer:sleep(100), attempt(Command);
                 false -> answer(wait, Reason)
             end;
-        throw:{stop, Reason} -> answer(stop, Reason);
+        throw:{Kind, Reason} when Kind =:= stop; Kind =:= findings -> answer(Kind, Reason);
         _:Error:Stack ->
             Places = [{Module, Function} || {Module, Function, _, _} <- lists:sublist(Stack, 3)],
             answer(stop, text("~ts in ~0p", [explain(Error), Places]))

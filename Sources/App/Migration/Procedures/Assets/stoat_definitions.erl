@@ -48,8 +48,12 @@ parameters_in(File) ->
                <- entries(<<"parameters">>, File)].
 
 queue_facts(Entries) ->
-    [{{<<"queue">>, Vhost, Name}, object(Arguments)}
-     || #{<<"vhost">> := Vhost, <<"name">> := Name, <<"arguments">> := Arguments} <- Entries].
+    [{{<<"queue">>, Vhost, Name}, declaration(Arguments, maps:get(<<"durable">>, Entry, true))}
+     || #{<<"vhost">> := Vhost, <<"name">> := Name, <<"arguments">> := Arguments} = Entry
+            <- Entries].
+
+declaration(Arguments, true) -> object(Arguments);
+declaration(Arguments, false) -> (object(Arguments))#{<<"durable">> => false}.
 
 %% Of a shovel, the script relies on the ends. The rest is saved from the cluster, and may be
 %% secret.
@@ -70,7 +74,7 @@ file_facts(File) ->
 
 live_queue(Found) ->
     {Vhost, Name} = stoat_broker:name(Found),
-    Arguments = object(amqqueue:get_arguments(Found)),
+    Arguments = declaration(amqqueue:get_arguments(Found), amqqueue:is_durable(Found)),
     [{{<<"queue">>, Vhost, Name}, Arguments#{<<"x-queue-type">> => stoat_broker:type(Found)}},
      {{effective, Vhost, Name}, essentials(stoat_broker:policy(Found))}].
 
@@ -90,9 +94,10 @@ live() ->
 
 %% Begins a migration. The export leaves out values that may be secret, and lists their keys.
 expect_export(File) ->
-    maps:get(<<"version">>, File) =:= 1
+    maps:get(<<"version">>, File) =< 2
         orelse stoat_command:stop("expected.json does not belong to this script", []),
-    stoat_record:store(#{ignored_queues => maps:get(<<"ignored_queues">>, File, [])}),
+    stoat_record:store(#{ignored_queues => maps:get(<<"ignored_queues">>, File, []),
+                         expected => file_facts(File)}),
     Live = live(),
     stoat_record:store(#{
         expected => Live, route => maps:get(<<"route">>, File),
@@ -265,6 +270,7 @@ show(Key, Fact) ->
     IsKnown = re:run(Key, "^(x-)?(dead-letter|overflow|queue-|ha-|pattern|apply-to|src-|dest-)"),
     case maps:find(Key, Fact) of
         error -> "unset";
-        {ok, Value} when is_number(Value); IsKnown =/= nomatch -> rabbit_json:encode(Value);
+        {ok, Value} when is_number(Value); is_boolean(Value); IsKnown =/= nomatch ->
+            rabbit_json:encode(Value);
         {ok, _} -> "(a value that is not shown)"
     end.

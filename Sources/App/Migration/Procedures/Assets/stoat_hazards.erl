@@ -1,11 +1,26 @@
 -module(stoat_hazards).
 %% Finds the queues that would lose messages through the pause or the conversion itself, however
 %% well their transfer goes.
--export([check/1, check_queues/1, delay_queues/1]).
+-export([check/1, check_queues/1, bystanders/1, delay_queues/1, is_consumed/1]).
 -import(stoat_command, [text/2, label/1]).
 -import(stoat_record, [fetch/1]).
 
 check(Arguments) -> check_queues(stoat_holding:existing(Arguments)).
+
+%% Operators pause services, which may also use queues outside the batch.
+bystanders(Arguments) ->
+    Inside = case stoat_command:batches(Arguments) of
+        [Only] -> stoat_command:queues(Only);
+        _ -> []
+    end,
+    [stoat_command:note(Format, [label(Queue)])
+     || Found <- stoat_broker:queues(), stoat_broker:outlives_clients(Found),
+        Queue <- [stoat_broker:name(Found)], not lists:member(Queue, Inside),
+        {true, Format} <- [
+            {is_integer(stoat_broker:setting(<<"expires">>, Found)),
+             "may expire: ~ts, if its clients pause with another batch; the script keeps it alive"},
+            {stoat_limits:can_overflow(Found),
+             "may overflow: ~ts, if its consumers pause with another batch; keep them running"}]].
 
 check_queues(Queues) ->
     require_room_for_retries(Queues),
@@ -23,6 +38,10 @@ of_queue(Queue) ->
                             stoat_broker:type(Found) =:= <<"classic">>],
     [stoat_command:note("may wait: ~ts is nearly full and has no consumers", [label(Queue)])
      || not HasConsumers, stoat_limits:is_nearly_full(Queue)],
+    [stoat_command:note("changes: ~ts ignores ~s in its policy, but will obey it as a quorum queue",
+                        [label(Queue), Key])
+     || #{} = Policy <- Conversion,
+        Key <- maps:keys(maps:with([<<"delivery-limit">>, <<"dead-letter-strategy">>], Policy))],
     Hazards =
         [{unacked, text("has ~b unacked messages and a length limit of ~b, so it drops some if its "
                         "consumers stop without acking them", [Unacked, Count])}

@@ -85,13 +85,13 @@ guard(Arguments) ->
     stoat_record:add(consumed, [{Queue, true}
                                 || Queue <- Queues, stoat_broker:consumers(Queue) > 0]),
     stoat_record:add(delay_queues, stoat_hazards:delay_queues(Queues)),
+    stoat_watch:allow_usual_drops(Limited),
     create_for(Limited),
     stoat_transfers:finish(Others, none),
     stoat_transfers:start([{Queue, (outward(Queue))#{guard => stoat_limits:guard(Queue)}}
                            || Queue <- Limited], none),
     Limited =:= [] orelse timer:sleep(500),
-    stoat_watch:watch(Queues),
-    stoat_watch:add_bystanders().
+    stoat_watch:watch(Queues).
 
 %% Unlike a guard, a diverted binding outlasts a restart of the whole cluster.
 await_pause(Arguments) ->

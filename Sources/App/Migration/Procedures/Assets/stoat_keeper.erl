@@ -57,8 +57,7 @@ loop(Round, Work) ->
         case Work of
             #{diverted := Diverted} ->
                 [catch stoat_holding:move_bindings(Queue, queue, incoming)
-                 || Queue <- maps:keys(Diverted)],
-                Round rem 4 =:= 0 andalso stoat_watch:sample_lengths(Work);
+                 || Queue <- maps:keys(Diverted)];
             _ -> ok
         end,
         if
@@ -91,18 +90,17 @@ stop_others(Wanted, IsNewRun) ->
     [ets:delete(stoat_keeper, {interruptions, Id}) || IsNewRun, [Id, _, _] <- Movers],
     stoat_connections:close_unused([Vhost || [_, Pid, Vhost] <- Movers, is_process_alive(Pid)]).
 
-lead(Record, Wanted) ->
+lead(#{watched := Watched} = Record, Wanted) ->
     HasKeeper = fun(Node) -> is_pid(rpc:call(Node, erlang, whereis, [stoat_keeper], 5000)) end,
     {[First | _], Without} = lists:partition(HasKeeper, stoat_broker:running()),
     case First =:= node() andalso stoat_broker:has_majority() of
         false -> erase(held), standby;
         true ->
-            stoat_watch:sample_lengths(Record),
             stoat_watch:sample_holding(Record),
             Statuses = statuses(),
             [start_mover(Transfer) || #{id := Id} = Transfer <- Wanted,
                                       not maps:get(is_alive, maps:get(Id, Statuses, #{}), false)],
-            [catch keep_alive(Queue) || Queue <- maps:keys(maps:get(watched, Record))],
+            [catch keep_alive(Found) || Watched =/= #{}, Found <- rabbit_amqqueue:list()],
             [sync(Node, uris()) || Node <- Without],
             Record
     end.
@@ -110,13 +108,12 @@ lead(Record, Wanted) ->
 start_mover(#{id := Id, vhost := Vhost} = Transfer) ->
     maps:get(has_unacked, local_status(Id)) andalso begin
         ets:update_counter(stoat_keeper, {interruptions, Id}, 1, {{interruptions, Id}, 0}),
-        update(Id, #{has_unacked => false, has_requeued => true})
+        update(Id, #{has_unacked => false})
     end,
     ets:insert(stoat_keeper, {{mover, Id}, {spawn(stoat_mover, run, [Transfer]), Vhost}}).
 
 %% A queue with x-expires would be deleted while its consumers pause.
-keep_alive(Queue) ->
-    Found = stoat_broker:lookup(Queue),
+keep_alive(Found) ->
     case {stoat_broker:setting(<<"expires">>, Found), stoat_broker:type(Found)} of
         {infinity, _} -> ok;
         {_, <<"classic">>} -> rabbit_amqqueue:stat(Found);
@@ -136,7 +133,7 @@ statuses() ->
 
 combine(#{is_alive := false} = Ended, #{is_alive := true} = Alive) -> combine(Alive, Ended);
 combine(#{moved := Moved} = Status, #{moved := More} = Other) ->
-    maps:merge(Other, Status#{moved := Moved + More, has_requeued := true}).
+    maps:merge(Other, Status#{moved := Moved + More}).
 
 gather(Kind) ->
     lists:append([Rows || Node <- stoat_broker:running(),
@@ -156,8 +153,7 @@ rows(statuses) ->
 value(Key, Default) -> hd([Value || {_, Value} <- ets:lookup(stoat_keeper, Key)] ++ [Default]).
 
 local_status(Id) ->
-    New = #{moved => 0, blocked => none, is_started => false, has_unacked => false,
-            has_requeued => false},
+    New = #{moved => 0, blocked => none, is_started => false, has_unacked => false},
     (value({status, Id}, New))#{interruptions => value({interruptions, Id}, 0)}.
 
 update(Id, Changes) ->

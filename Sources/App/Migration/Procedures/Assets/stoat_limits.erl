@@ -2,7 +2,7 @@
 %% Keeps queues within their length limits. No policy can lift a limit that is an argument, so the
 %% messages that do not fit wait in a holding queue.
 -export([fitting/3, room_beside/2, may_discard/1, option/1, is_in_reach/1, guard/1, is_due/2]).
--export([in_turn/2, drops_in_burst/1, is_nearly_full/1, is_full/1]).
+-export([in_turn/2, can_overflow/1, rejects/1, drops_in_burst/1, is_nearly_full/1, is_full/1]).
 
 %% The first messages for which the queue has room. Waited is in milliseconds.
 fitting(Queue, Messages, Waited) ->
@@ -101,6 +101,12 @@ is_in_reach(Queue) ->
             #{total := Count, bytes := Bytes} = stoat_broker:depth(Queue),
             room(MaxCount, Count, 0) < 500000 orelse room(MaxBytes, Bytes, 0) < 1 bsl 31
     end.
+
+can_overflow(Found) ->
+    stoat_broker:length_limit(Found) =/= none andalso stoat_broker:type(Found) =/= <<"stream">>
+        andalso stoat_broker:outlives_clients(Found).
+
+rejects(Found) -> maps:get(rejects, stoat_broker:length_limit(Found)).
 
 %% Whether the backlog of a short pause, arriving at once, may make the queue drop its head.
 drops_in_burst(Found) ->

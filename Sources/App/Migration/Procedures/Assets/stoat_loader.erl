@@ -18,6 +18,13 @@ run(Digest, Source, Request) ->
         {Module, Code}
     end,
     case persistent_term:get(stoat_code, none) of
+        _ when Source =:= "unload" ->
+            [begin
+                 rpc:call(Node, persistent_term, erase, [stoat_code], 15000),
+                 [rpc:call(Node, code, Step, [Module], 15000)
+                  || {Module, "migrate.sh"} <- Loaded, Step <- [purge, delete, purge]]
+             end || Node <- [node() | nodes()],
+                    [_ | _] = Loaded <- [rpc:call(Node, code, all_loaded, [], 15000)]];
         {Digest, _} -> stoat_command:run(Request);
         _ when Source =:= "" -> io:format("~nanswer: load~n");
         _ ->

@@ -20,9 +20,9 @@ set_policies([Set, Json | Removed]) ->
     remember(Set, [Key || {Key, _} <- Changes]),
     change(Changes),
     try stoat_progress:report(stoat_definitions:queue_differences())
-    catch throw:{stop, Reason} ->
+    catch throw:{Kind, Reason} when Kind =/= wait ->
         restore([Set]),
-        stop("the policies were put back, because with the new ones ~ts", [Reason])
+        throw({Kind, <<"the policies were put back, because with the new ones ", Reason/binary>>})
     end.
 
 %% Lets clients declare a quorum queue as they declared the classic one. On 3.x, that needs a

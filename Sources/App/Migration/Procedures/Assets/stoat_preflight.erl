@@ -22,12 +22,14 @@ plugins(Names) ->
 export([Json]) ->
     stoat_broker:require_healthy(),
     Queues = lists:sort([{stoat_broker:name(Found), Found} || Found <- stoat_broker:queues()]),
-    [catch describe(Queue, Found) || {Queue, Found} <- Queues],
+    File = rabbit_json:decode(Json),
+    Listed = maps:from_list([{{Vhost, Name}, true} || #{<<"vhost">> := Vhost, <<"name">> := Name}
+                                                          <- maps:get(<<"queues">>, File)]),
+    [catch describe(Queue, Found, maps:is_key(Queue, Listed)) || {Queue, Found} <- Queues],
     note("may expire: messages with their own expiration, in any queue, while consumers pause", []),
     case lists:member(stoat_command:option(position), [<<>>, <<"begun check">>]) of
         false -> unchanged([]);
         true ->
-            File = rabbit_json:decode(Json),
             Findings = stoat_definitions:expect_export(File) ++ stoat_routes:removed(File),
             [note("differs: ~ts", [Text]) || {_, Text} <- Findings],
             [stop("~ts; export and rehearse again", [Text]) || {_, Text} <- Findings],
@@ -39,17 +41,16 @@ export([Json]) ->
                               orelse maps:is_key(Queue, fetch(converted))])
     end.
 
-describe(Queue, Found) ->
+describe(Queue, Found, IsListed) ->
     [note("may expire: ~ts, whose TTL is ~b ms", [label(Queue), Ttl])
      || Ttl <- [stoat_broker:setting(<<"message-ttl">>, Found)], is_integer(Ttl)],
     [note("mirrors: ~ts has no synchronised mirror, so it depends on one node", [label(Queue)])
      || length(stoat_broker:members()) > 1, {_, _, []} <- stoat_upgrade:mirrors(Found)],
     #{total := Total, bytes := Bytes} = stoat_broker:depth(Queue),
-    case stoat_broker:is_lasting(Found) of
+    case IsListed orelse stoat_broker:is_lasting(Found) of
         true -> note("backlog: ~ts: ~b messages, ~b bytes, ~b consumers",
                      [label(Queue), Total, Bytes, stoat_broker:consumers(Queue)]);
-        false -> [note("not moved: ~ts is temporary, and has ~b messages", [label(Queue), Total])
-                  || Total > 0]
+        false -> [note("not moved: ~ts has ~b messages", [label(Queue), Total]) || Total > 0]
     end.
 
 unchanged(_) ->
@@ -72,7 +73,8 @@ headroom([Scope | Words]) ->
      end || [Vhost | _] = Batch <- stoat_command:batches(Words)].
 
 %% Depths are those of the queues whose messages arrive. A quorum queue keeps each message in the
-%% write-ahead log and in a segment on every member, and an index entry in memory.
+%% write-ahead log and in a segment on every member. Memory holds an index entry for each message,
+%% and the write-ahead log until its flush has ended. A message may be moved twice.
 require_room(Vhost, #{queues := Queues, connections := Connections}, Depths) ->
     rabbit_vhost:exists(Vhost) andalso
         require_limit("max-queues", Vhost, rabbit_vhost_limit:queue_limit(Vhost), Queues,
@@ -85,8 +87,8 @@ require_room(Vhost, #{queues := Queues, connections := Connections}, Depths) ->
                       Connections, fun() -> length(rabbit_connection_tracking:list(Vhost)) end),
     Count = lists:sum([Total || #{total := Total} <- Depths]),
     Disk = 2 * (lists:sum([Bytes || #{bytes := Bytes} <- Depths]) + 500 * Count),
-    Memory = 200 * Count + lists:sum([min(Bytes, 16 bsl 20) || #{bytes := Bytes} <- Depths])
-        + Queues * (256 bsl 10),
+    Log = application:get_env(ra, wal_max_size_bytes, 512 bsl 20),
+    Memory = 200 * Count + min(Disk, 2 * Log) + Queues * (256 bsl 10),
     stoat_progress:report(
         [{{Kind, Node}, text("~s has ~b MiB of ~s left before an alarm, and the messages of ~ts "
                              "may need ~b MiB",

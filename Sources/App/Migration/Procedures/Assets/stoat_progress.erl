@@ -104,8 +104,9 @@ report(Findings) ->
              || {Key, Text} <- Open, stoat_definitions:is_overwritten(Key)],
             store(#{printed => Open}),
             Count = [io_lib:format(" (and ~b more, listed above)", [length(More)]) || More =/= []],
-            stop("~ts~s. Correct that and run the script again, or go back with --back. To go on "
-                 "regardless, run it with --accept", [First, Count])
+            throw({findings, stoat_command:text(
+                "~ts~s. Correct that and run the script again, or go back with --back. To go on "
+                "regardless, run it with --accept", [First, Count])})
     end.
 
 clean_up(_) ->

@@ -27,8 +27,7 @@ defaults() ->
       %% See stoat_hazards.
       dead_letter_targets => #{}, delay_queues => #{}, shovels => #{},
       %% See stoat_watch.
-      counters => #{}, blamed => #{}, bystanders => #{},
-      dropped => #{expired => 0, delivery_limit => 0},
+      counters => #{}, filled => #{}, dropped => #{},
       %% See stoat_account.
       proofs => #{}, unexplained => [], reported => 0}.
 

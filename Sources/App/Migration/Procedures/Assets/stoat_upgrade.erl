@@ -60,7 +60,8 @@ feature_flags(_) ->
 mirrors(Found) ->
     [{amqqueue:get_pid(Found), amqqueue:get_slave_pids(Found), amqqueue:get_sync_slave_pids(Found)}
      || stoat_broker:version(node()) < [4], stoat_broker:type(Found) =:= <<"classic">>,
-        maps:is_key(<<"ha-mode">>, stoat_broker:policy(Found)), stoat_broker:is_lasting(Found)].
+        maps:is_key(<<"ha-mode">>, stoat_broker:policy(Found)),
+        stoat_broker:outlives_clients(Found)].
 
 %% By default, a mirror that has restarted stays empty until somebody synchronises it.
 synchronise() ->
@@ -76,7 +77,7 @@ prepare_stop([Name]) ->
     stoat_broker:require_healthy(),
     synchronise(),
     Node = binary_to_atom(Name, utf8),
-    Findings = [Finding || Found <- stoat_broker:queues(), stoat_broker:is_lasting(Found),
+    Findings = [Finding || Found <- stoat_broker:queues(), stoat_broker:outlives_clients(Found),
                            stoat_broker:type(Found) =:= <<"classic">>,
                            node(amqqueue:get_pid(Found)) =:= Node,
                            [] =:= [Mirror || {_, _, [Mirror | _]} <- mirrors(Found)],
@@ -90,7 +91,7 @@ risks_of_stop(Found, Queue) ->
                                [label(Queue), Total - Persistent])} || Total > Persistent]
     ++ [{{unprotected, Queue}, text("~ts has no mirror and no holding queue, so it loses what is "
                                     "published while its node restarts", [label(Queue)])}
-        || length(stoat_broker:members()) > 1,
+        || length(stoat_broker:members()) > 1, stoat_broker:is_lasting(Found),
            not maps:is_key(Queue, stoat_record:fetch(diverted))].
 
 %% Looks in the files of each node for what Version refuses at boot. Level is "note" or "stop".

@@ -55,6 +55,8 @@ struct LoadPlan: Sendable {
   private(set) var consumed: [QueueName] = []
   /// The queues that reject publishes at a limit, and are not full.
   private(set) var unfilled: [QueueName] = []
+  /// The queues with a binding whose messages would reach no queue as dead letters.
+  private(set) var droppingDeadLetters: Set<QueueName> = []
   private let backlog: Int
   /// The queues that a TTL or a shovel empties.
   private let forwarding: Set<QueueName>
@@ -113,6 +115,10 @@ struct LoadPlan: Sendable {
     let first = routes.queues(
       forKey: route.key, headers: route.headers, through: route.exchange, in: route.vhost)
     if first.isEmpty { return }
+    for queue in first where !route.exchange.isEmpty || queues[queue]?.bindings.isEmpty == true {
+      let next = routes.next(after: queue, key: route.key, headers: route.headers)
+      if next?.queues.isEmpty == true { droppingDeadLetters.insert(queue) }
+    }
     var whole = Path()
     for queue in first {
       guard let path = path(into: [queue], key: route.key, route.headers, &routes) else {

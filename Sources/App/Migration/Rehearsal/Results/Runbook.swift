@@ -178,7 +178,8 @@ package struct Runbook {
     let rows = plan.whole.queues.map { queue in
       let today = queue.declaredType
       let after =
-        queue.moves ? "quorum" : queue.isTemporary ? "temporary, not moved" : "stays " + today
+        queue.moves
+        ? "quorum" : procedure.route.covers(queue) ? "stays " + today : "temporary, not moved"
       return [queue.label, queue.type.rawValue, after, tested.contains(queue.label) ? "yes" : "no"]
     }
     return DataTable(

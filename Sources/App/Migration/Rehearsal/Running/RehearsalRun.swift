@@ -127,11 +127,12 @@ struct RehearsalRun {
   private mutating func run(_ arguments: [String]) async throws -> Bool {
     let accepts = plan.setup.record.accepted.contains(RehearsalInput.scriptFindings)
     for attempt in 0...Self.maxAcceptances {
-      let error = try await session.run(arguments + (attempt > 0 ? ["--accept"] : [])) { words in
-        try await answer(words.first ?? "", Array(words.dropFirst()))
+      let words = arguments + (attempt > 0 ? ["--accept"] : [])
+      let (error, status) = try await session.run(words) { call in
+        try await answer(call.first ?? "", Array(call.dropFirst()))
       }
       let execution = MigrationRecord.Execution(
-        isWayBack: arguments == ["--back"], lastStep: step, error: error)
+        isWayBack: arguments == ["--back"], lastStep: step, error: error, status: status)
       host.note { record, _ in record.executions.append(execution) }
       fault?.note(step: nil)
       try await fault?.awaitRecovery()
@@ -189,7 +190,8 @@ struct RehearsalRun {
     }
     let (kept, changes) = try await before.compare(
       with: RoutingSettings(of: clusters[side], importedFrom: plan.export), of: plan.topology,
-      consumed: Set(host.usage.flatMap(\.consumed)), isBack: isBack)
+      consumed: Set(host.usage.flatMap(\.consumed)), dropping: plan.droppingDeadLetters,
+      isBack: isBack)
     let isEdited = plan.script?.hasEditedFiles == true
     var differences = kept
     // The proposal does not describe what edited files create.

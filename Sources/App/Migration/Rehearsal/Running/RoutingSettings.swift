@@ -24,7 +24,7 @@ struct RoutingSettings: Sendable {
     List = fun(D) when is_map(D) -> maps:to_list(D); (D) when is_list(D) -> D; (_) -> [] end,
     Keys = [<<"dead-letter-exchange">>, <<"dead-letter-routing-key">>, <<"message-ttl">>,
       <<"expires">>, <<"max-length">>, <<"max-length-bytes">>, <<"overflow">>,
-      <<"delivery-limit">>, <<"ha-mode">>],
+      <<"delivery-limit">>, <<"dead-letter-strategy">>, <<"ha-mode">>],
     Queue = fun(Q) ->
       All = [{K, V} || {<<"x-", K/binary>>, V} <- Plain(amqqueue:get_arguments(Q))]
         ++ List(rabbit_policy:effective_definition(Q)),
@@ -59,10 +59,11 @@ struct RoutingSettings: Sendable {
 
   /// What differs in `later`: first all that a migration must keep, and then the settings of queues
   /// that it may change. Clients may add bindings. A queue that is not `consumed` must keep its
-  /// TTL and its dead-letter exchange, because nothing else empties it.
+  /// TTL and its dead-letter exchange, because nothing else empties it. One that is `dropping`
+  /// dead letters must not begin to keep them.
   func compare(
     with later: RoutingSettings, of topology: MigrationTopology, consumed: Set<QueueName>,
-    isBack: Bool
+    dropping: Set<QueueName>, isBack: Bool
   )
     -> (differences: [String], changes: [String])
   {
@@ -82,14 +83,13 @@ struct RoutingSettings: Sendable {
         let isStranding =
           new == nil && ["message-ttl", "dead-letter-exchange"].contains(subject.key)
           && queue?.expiresIntoQueue == true && !consumed.contains(subject.name)
-        // At-least-once dead-lettering needs this.
-        let isProposed =
-          subject.key == "overflow" && new == "reject-publish" && queue?.getsSafeDeadLetters == true
         if isStranding {
           differences.append(text + ", so its messages no longer reach their next queue")
+        } else if new?.contains("at-least-once") == true, dropping.contains(subject.name) {
+          differences.append(text + ", so its unroutable dead letters block the others")
         } else if !mayChange {
           differences.append(text)
-        } else if !isProposed {
+        } else {
           changes.append(text)
         }
       }

@@ -1,3 +1,4 @@
+import Applications
 import Environment
 import Evidence
 import Glibc
@@ -11,9 +12,12 @@ import Systems
 /// Runs a migration script against test clusters, with RabbitMQ's real CLI tools. Stoat is the
 /// script's hook, so it learns of each step and does what an operator would.
 final class ScriptSession: Sendable {
+  private static let statusVariable = "MIGRATE_ACCEPT_STATUS"
 
   private let script: String
   private let log: String
+  /// False for a script of 0.4.0 or earlier, which exits with 1 at every stop.
+  private let hasStatuses: Bool
   private let work: String
   private let longestStep: Duration
   private let environment: [String: String]
@@ -24,12 +28,14 @@ final class ScriptSession: Sendable {
   init(script: String, log: String, uris: [String], token: String, patience: Duration) throws {
     longestStep = patience * 6
     (self.script, self.log, work) = (script, log, try ScratchSpace.make())
+    hasStatuses = try Paths.text(of: script).contains(Self.statusVariable)
     // The script splits OLD and NEW at spaces, so they are found through the PATH.
     environment = [
       "PATH": "\(work):/usr/bin:/bin", "LANG": "C.UTF-8", "OLD": "old", "NEW": "new",
       "OLD_URI": uris.joined(separator: ","), "MIGRATE_HOOK": "hook",
       "MIGRATE_STATE": work + "/state", "MIGRATE_TIMEOUT": "\(patience.components.seconds)",
       "MIGRATE_IGNORE": TestExport.standInVhost, RunMark.variable: token,
+      Self.statusVariable: "\(MigrationRecord.Execution.acceptStatus)",
     ]
     try write(
       "hook",
@@ -63,8 +69,11 @@ final class ScriptSession: Sendable {
       """)
   }
 
-  /// Runs the script to its end, and passes each call of the hook on. Returns why it failed.
-  func run(_ arguments: [String], hook: ([String]) async throws -> Void) async throws -> String? {
+  /// Runs the script to its end, and passes each call of the hook on. Returns why it failed,
+  /// and an exit code that tells the kind of failure.
+  func run(_ arguments: [String], hook: ([String]) async throws -> Void) async throws
+    -> (error: String?, status: Int?)
+  {
     let shell = #"echo "$ migrate.sh ${*:2}" >>"$0"; exec /bin/bash "$@" >>"$0" 2>&1"#
     let command = Command(
       "/bin/bash", ["-c", shell, log, script] + arguments, environment: environment,
@@ -84,12 +93,14 @@ final class ScriptSession: Sendable {
       throw error
     }
     let result = try await ending
-    if result.succeeded { return nil }
+    if result.succeeded { return (nil, nil) }
+    var status: Int?
+    if hasStatuses, case .exited(let code) = result.ending { status = Int(code) }
     let last = try await LocalHost().lastLines(of: log, count: 1).last
-    guard let last else { return "the script \(result.ending)" }
+    guard let last else { return ("the script \(result.ending)", status) }
     // A timestamp comes first, except in the scripts of earlier releases.
     let endings = [last, last.cut(atFirst: " ")?.after]
-    return endings.compactMap { $0?.removingBytePrefix("migrate.sh: ") }.first ?? last
+    return (endings.compactMap { $0?.removingBytePrefix("migrate.sh: ") }.first ?? last, status)
   }
 
   private func execute(_ command: Command) async throws -> CommandResult {

@@ -35,7 +35,7 @@ struct TestExport: Sendable {
   /// queues, but all whose labels are `required`. The user's programs get all, with the arguments
   /// that they declare.
   init(_ topology: MigrationTopology, sample: Int?, required: Set<String>, release: BrokerRelease) {
-    let queues = Self.sample(topology, limit: sample ?? .max, required: required, release: release)
+    let queues = Self.sample(topology, limit: sample ?? .max, required: required)
     hasOwnClients = sample != nil
     raisesExpiry =
       sample != nil
@@ -120,20 +120,16 @@ struct TestExport: Sendable {
     sections.append(JSONMember(section, .array(entries)))
   }
 
-  private static func sample(
-    _ topology: MigrationTopology, limit: Int, required: Set<String>, release: BrokerRelease
-  )
+  private static func sample(_ topology: MigrationTopology, limit: Int, required: Set<String>)
     -> [Queue]
   {
     let inTurn = topology.queues.filter { !$0.isTemporary }.grouped(by: \.group)
       .flatMap { $0.enumerated() }.sorted { $0.offset < $1.offset }
     let durable = inTurn.map(\.element).enumerated()
       .filter { $0.offset < limit || required.contains($0.element.label) }.map(\.element)
-    let temporary = topology.queues.filter {
-      $0.isTemporary && !release.has(.transientQueuesDenied) && $0.entry["exclusive"] != true
-        && !$0.name.hasBytePrefix("amq.")
-    }
-    return durable + temporary.prefix(limit)
+    // Generated clients would neither empty these nor declare them again after a fault.
+    let others = topology.queues.filter { limit == .max && $0.isTemporary && $0.outlivesClients }
+    return durable + others
   }
 
   /// The parameters that leave the script as much room as the user's limits do.
@@ -218,8 +214,7 @@ struct TestExport: Sendable {
       let type = queue.isClassic && !vhosts.contains(queue.vhost) ? nil : queue.declaredType
       return [
         "vhost": .string(queue.vhost), "name": .string(queue.name),
-        "durable": queue.entry["durable"] ?? true,
-        "auto_delete": queue.entry["auto_delete"] ?? false,
+        "durable": queue.entry["durable"] ?? true, "auto_delete": false,
         "arguments": type.map { arguments.replacing("x-queue-type", with: .string($0)) }
           ?? arguments,
       ]

@@ -202,7 +202,8 @@ extension ConcernRule {
       releases: RabbitMQFeature.atLeastOnceDeadLettering.releases,
       text: """
         Dead letters are lost while their target is unavailable, unless the queue has both \
-        dead-letter-strategy at-least-once and overflow reject-publish. Retry queues need both.
+        dead-letter-strategy at-least-once and overflow reject-publish. Set them only if every \
+        dead letter reaches a queue: unroutable ones stay, and block those behind them.
         """,
       source: "rabbit_quorum_queue:dlh/5", demonstration: "dead_letter_strategy",
       test: .queue("dead-letter-strategy") { subject in

@@ -24,13 +24,9 @@ package struct MigrationProposal: Sendable {
 
   /// Nil if no queue can move, or the target is older than 3.10 and so cannot keep a policy from
   /// classic queues.
-  package init?(_ inventory: QueueInventory) { self.init(inventory, securing: []) }
-
-  /// Gives the `chosen` queues at-least-once dead-lettering as well.
-  init?(_ inventory: QueueInventory, securing chosen: Set<RouteGraph.Name>) {
+  package init?(_ inventory: QueueInventory) {
     guard inventory.target.has(.atLeastOnceDeadLettering) else { return nil }
-    var moves = QueueMoves(inventory)
-    moves.secureDeadLetters(of: chosen, in: inventory)
+    let moves = QueueMoves(inventory)
     if moves.queues.isEmpty { return nil }
     (self.inventory, queues, policies) = (inventory, moves.queues, moves.policies)
     definitions = ProposedDefinitions(inventory, moving: queues, added: policies)

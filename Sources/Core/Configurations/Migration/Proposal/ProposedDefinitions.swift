@@ -86,7 +86,7 @@ struct ProposedDefinitions: Sendable {
         let json: JSONValue = [
           "vhost": .string(item.vhost), "name": .string(item.id.name),
           "durable": .bool(!model.flags.contains("non-durable")),
-          "auto_delete": .bool(model.flags.contains("auto_delete")),
+          "auto_delete": false,
           "arguments": .object(arguments(of: item, like: model, movedAs: moved[item.id]?.first)),
         ]
         queues.append((position, item.id, json))
@@ -96,8 +96,8 @@ struct ProposedDefinitions: Sendable {
       differences.append(
         InstallationItem(
           kind: "queues", name: "", vhost: nil, queues: temporary.sorted(),
-          text: "Left out with their bindings, because only a client can declare exclusive and "
-            + "server-named queues."
+          text: "Left out with their bindings, because their clients declare exclusive, "
+            + "auto-delete and server-named queues."
             + (inventory.selection.ignoredPatterns.isEmpty ? "" : " So are the ignored ones.")))
     }
     return queues.sorted { $0.position < $1.position }.map { ($0.id, $0.json) }

@@ -66,37 +66,6 @@ struct QueueMoves {
     "^(" + queues.map { PlannedPolicy.escaped($0.name) }.joined(separator: "|") + ")$"
   }
 
-  /// Gives these queues a policy that outranks all others, with at-least-once dead-lettering. By
-  /// default, a quorum queue drops a dead letter whose target is electing a leader.
-  mutating func secureDeadLetters(of chosen: Set<RouteGraph.Name>, in inventory: QueueInventory) {
-    let positions = queues.indices.filter {
-      chosen.contains(RouteGraph.Name(vhost: queues[$0].vhost, name: queues[$0].name))
-    }
-    for alike in positions.grouped(by: { [queues[$0].vhost, queues[$0].policy?.name] }) {
-      let vhost = queues[alike[0]].vhost
-      var definition = queues[alike[0]].policy?.definition ?? Self.definition(from: [:])
-      definition["dead-letter-strategy"] = .string("at-least-once")
-      definition["overflow"] = .string("reject-publish")
-      for start in stride(from: 0, to: alike.count, by: Self.namesPerPattern) {
-        let covered = alike.dropFirst(start).prefix(Self.namesPerPattern)
-        let others =
-          (inventory.policies[vhost] ?? []).map { ($0.name, $0.priority) }
-          + policies.filter { $0.vhost == vhost }.map { ($0.name, $0.priority) }
-        var (name, number) = ("dead-letters-quorum", 1)
-        while others.contains(where: { $0.0 == name }) {
-          number += 1
-          name = "dead-letters-quorum-\(number)"
-        }
-        policies.append(
-          ProposedPolicy(
-            vhost: vhost, name: name, pattern: Self.pattern(naming: covered.map { queues[$0] }),
-            applyTo: inventory.target.has(.policiesPerQueueType) ? "quorum_queues" : "queues",
-            priority: min(others.map(\.1).max() ?? 0, Int64.max - 1) + 1, definition: definition))
-        for index in covered { queues[index].policy = policies.last }
-      }
-    }
-  }
-
   private mutating func add(_ cohort: QueueInventory.Cohort) {
     for (name, item) in cohort.queues {
       var arguments = cohort.migration.migrated.arguments

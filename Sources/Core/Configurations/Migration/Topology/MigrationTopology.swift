@@ -15,6 +15,8 @@ package struct MigrationTopology: Sendable {
     /// Whether it is non-durable, auto-delete, exclusive, ignored, or declared by the server or a
     /// plugin.
     package let isTemporary: Bool
+    /// Whether it stays when its clients leave, and an import can create it in another cluster.
+    package let outlivesClients: Bool
     /// Whether it becomes a quorum queue.
     package let moves: Bool
     /// The group of the survey.
@@ -41,9 +43,6 @@ package struct MigrationTopology: Sendable {
     package var hasLengthLimit: Bool {
       settings["max-length"] != nil || settings["max-length-bytes"] != nil
     }
-    /// Whether it gets at-least-once dead-lettering. That needs `reject-publish`, which would
-    /// surprise the publishers of a queue that drops messages at its limit today.
-    package var getsSafeDeadLetters: Bool { moves && !deadLetterTargets.isEmpty && !dropsAtLimit }
     /// Whether it drops its oldest messages at a length limit.
     package var dropsAtLimit: Bool {
       hasLengthLimit && (settings["overflow"] ?? .string("drop-head")) == .string("drop-head")
@@ -90,9 +89,7 @@ package struct MigrationTopology: Sendable {
   package init?(_ inventory: QueueInventory) {
     let file = inventory.file.withDecimalNumbers
     let queues = Self.queues(of: inventory, in: file)
-    let names = Set(
-      queues.filter(\.getsSafeDeadLetters).map { RouteGraph.Name(vhost: $0.vhost, name: $0.name) })
-    guard let proposal = MigrationProposal(inventory, securing: names) else { return nil }
+    guard let proposal = MigrationProposal(inventory) else { return nil }
     (release, target, survey) = (inventory.release, inventory.target, inventory.survey)
     (self.file, self.queues, self.proposal) = (file, queues, proposal)
     exchanges = Self.exchanges(in: file, vhosts: queues.map(\.vhost).uniqued())
@@ -160,6 +157,7 @@ package struct MigrationTopology: Sendable {
               vhost: model.vhost, name: name, type: migration.group.type,
               isTemporary: !model.flags.isEmpty || QueueOwner(ofName: name) != .client
                 || model.exclusion == .ignored,
+              outlivesClients: !model.isDeclaredOnlyByClients,
               moves: migration.isProposed, group: group + 1, settings: settings,
               entry: entry.value.replacing("vhost", with: .string(model.vhost))
                 .replacing("arguments", with: .object(entry["arguments"]?.members ?? [])),
