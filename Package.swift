@@ -244,7 +244,8 @@ let targets: [Target] = [
     .shell, "Sources/Cluster/RecordingProxy",
     [
       "Environment", "Locks", "CanonicalJSON", "Operations", "Features", "Harness", "ClientLogic",
-      "SystemControl", "Configurations", "Applications", "AMQP", "Hosts", deque, nioCore, nioPosix,
+      "SystemControl", "Configurations", "Applications", "AMQP", "Hosts", "Patterns", deque,
+      nioCore, nioPosix,
     ]),
   module(
     .shell, "Sources/Cluster/Clients",
@@ -331,7 +332,7 @@ let targets: [Target] = [
       "Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Features", "HistoryFormats",
       "Harness", "Configurations", "Scenarios", "Workloads", "Checkers", "Hosts", "Relays", "SSH",
       "RemoteHosts", "Systems", "Management", "Clients", "Store", "Judging", "Capabilities",
-      "Program",
+      "Program", "Patterns",
     ], optimized: false),
   module(
     .shell, "Sources/App/RunFiles",

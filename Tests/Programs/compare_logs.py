@@ -26,7 +26,7 @@ DRAMATIQ = [PYTHON + "dramatiq actors --processes 1 --threads 2", PYTHON + "acto
 JARS = ":".join(f"/usr/share/java/{name}.jar" for name in ("amqp-client", "slf4j-api"))
 JAVA = f"java -XX:TieredStopAtLevel=1 -cp {JARS} Tests/Programs/Orders.java "
 LOSSES = ("lost-without-confirms", "never-resent", "lost-in-flight")
-HARMLESS = {"delivered-twice", "closed", "not-followed", "returned", "untested"}
+HARMLESS = {"delivered-twice", "closed", "not-followed", "returned", "untested", "completed-twice"}
 # The queue type, the commands, and the findings that each program must have.
 CASES = {
     "pika": [
@@ -73,7 +73,7 @@ def check(run, expected):
     twice = sum(count for (_, kind), count in found.items() if kind == "delivered-twice")
     print(f"logs: {len(sent)} sent, {missing} missing, {repeated} handled twice")
     print(f"Stoat: {lost} lost, {twice} delivered twice; {found}", flush=True)
-    serious = {key for key in found if key[1] not in HARMLESS}
+    serious = {key for key in found if key[1] not in {*HARMLESS, "never-completed"}}
     assert serious == expected
     assert len(sent) > 50
     # A careless program can write to a closed socket, or discard what it has read, at a failure.
@@ -88,8 +88,9 @@ def main(stoat, client, *options):
         command = [Path(stoat).resolve(), "compare", "--scenario", "Examples/Orders/crash.yaml"]
         command += ["--quiet", "--queue-types", kind, "--runs-directory", runs, *options]
         if client in ("celery", "dramatiq"):
-            # With a check, the worker finishes its delayed tasks.
-            command += ["--start-in-order", "--check", "true"]
+            # With patterns, the worker finishes its delayed tasks.
+            command += ["--start-in-order", "--accept", "completed-twice"]
+            command += ["--promised-id", r"sent (\S+)", "--completed-id", r"handled (\S+)"]
         command += [word for each in commands for word in ("--app", each)]
         status = subprocess.run(command, cwd=ROOT, check=False).returncode
         check(next(runs.glob("*-crash-*")), expected)

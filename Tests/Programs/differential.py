@@ -1,10 +1,14 @@
 #!/usr/bin/python3
-"""Runs generated pika programs under faults, and compares Stoat's verdicts with their own logs.
+"""Runs generated pika programs under faults, and compares Stoat's verdicts with their planted bugs.
 
     differential.py STOAT FIRST_SEED RUNS JOBS [OPTION OF STOAT COMPARE...]
 
-It fails if a program that lost messages or stopped passes, if a correct one fails, or if 10 % of
-the runs, or more than two in a short series, are unknown. Such runs keep their directories.
+It fails if a program with a bug passes, even one that the run did not trigger; if a correct one
+fails; or if 10 % of the runs, or more than two in a short series, are unknown. Such runs keep their
+directories.
+
+No protocol point aims at transient messages or at-most-once dead-lettering, which lose work only if
+a node fails at the right moment. Programs with no other bug are counted apart, as fragile.
 """
 
 import json
@@ -52,24 +56,15 @@ CHOICES = {
     "events": (["none", "none", "binds-again"], ["binds-once"]),
     "persistent": ([True], [False]),
 }
-# Without a check, Stoat does not let the consumer finish, so the last seconds tell nothing.
-BACKLOG_SECONDS = 3
 
 
 def is_correct(choices):
-    discards = choices["rejects"] == "first-attempt" and choices["retry"] == "none"
-    return not discards and all(choices[key] in CHOICES[key][0] for key in CHOICES)
-
-
-def read_log(directory, margin):
-    """How many messages were sent and never handled, and whether a program stopped working."""
-    lines = [line.split() for line in (directory / "log").read_text().splitlines()]
-    sent = {line[2]: float(line[0]) for line in lines if line[1] == "sent"}
-    handled = {line[2] for line in lines if line[1] == "handled"}
-    # A publisher may stop at its first message, which is nacked if the queue has no leader yet.
-    end = max(sent.values(), default=0) - margin
-    missing = sum(order not in handled and time <= end for order, time in sent.items())
-    return missing, any(line[1] == "stopped" for line in lines)
+    """A rejection is harmless if it leads to a retry, and a retry queue if nothing reaches it."""
+    if choices["rejects"] in ("first-attempt", "redelivered"):
+        choices = choices | {"rejects": "none" if choices["retry"] == "at-least-once" else "lost"}
+    else:
+        choices = choices | {"retry": "none"}
+    return all(choices[key] in CHOICES[key][0] for key in CHOICES)
 
 
 def draw(draws):
@@ -92,33 +87,30 @@ def run(stoat, seed, options):
     draws = random.Random(seed)
     choices = draw(draws)
     fault = draws.choice(sorted(FAULTS))
-    # The wire shows neither what follows an ack, nor a publish into a socket that is closed.
-    drops_unsent = not choices["confirms"] or choices["resends"] == "never"
-    needs_check = choices["acks"] in ("early", "automatic") or drops_unsent
-    check = shlex.join([sys.executable, str(HERE), "--check"]) if needs_check else "true"
-    has_check = needs_check or draws.random() < 0.3
     directory = Path(tempfile.mkdtemp(prefix=f"stoat-differential-{seed}-"))
     first, *others = FAULTS[fault]
-    steps = ", ".join(f"{{{step}}}" for step in [f"at: 2s, {first}", *others])
+    steps = ["at: 2s, fault: protocol-faults", f"when: step 0 proved, within: 5m, {first}", *others]
+    steps = ", ".join(f"{{{step}}}" for step in steps)
     (directory / "s.yaml").write_text(
         f"{{name: s, summary: S., net-tick: 2s, tail: 7s, steps: [{steps}]}}"
     )
     command = [stoat, "compare", "--quiet", "--scenario", "s.yaml"]
     command += ["--queue-types", "quorum" if choices["persistent"] else "classic"]
-    command += ["--accept", "1:never-resent"] if choices["resends"] == "reports-failure" else []
-    command += ["--check", check] if has_check else []
+    command += ["--accept", "completed-twice"]
+    command += ["--promised-id", r"^sent (\S+)", "--completed-id", r"^handled (\S+)"]
     for role in ("publish", "consume"):
         program = [sys.executable, str(HERE.with_name("generated.py")), role, json.dumps(choices)]
         command += ["--app", "exec " + shlex.join(program)]
     result = subprocess.run(
         [*command, *options], cwd=directory, capture_output=True, text=True, check=False
     )
-    missing, has_stopped = read_log(directory, 0 if has_check else BACKLOG_SECONDS)
-    truth = "broken" if missing or has_stopped else "correct" if is_correct(choices) else "lucky"
+    retry = choices["retry"].replace("at-most-once", "at-least-once")
+    is_fragile = is_correct(choices | {"persistent": True, "retry": retry})
+    truth = "correct" if is_correct(choices) else "fragile" if is_fragile else "broken"
     verdict = {0: "valid", 1: "invalid", 2: "unknown"}.get(result.returncode, "error")
     is_wrong = (truth, verdict) in [("broken", "valid"), ("correct", "invalid")]
     if is_wrong or verdict in ("unknown", "error"):
-        print(f"seed {seed}, {fault}: {truth} ({missing} missing) is {verdict}; {choices}")
+        print(f"seed {seed}, {fault}: {truth} is {verdict}; {choices}")
         print(result.stdout, result.stderr, directory, flush=True)
     else:
         shutil.rmtree(directory)
@@ -137,7 +129,4 @@ def main(stoat, first, runs, jobs, *options):
 
 
 if __name__ == "__main__":
-    if sys.argv[1] == "--check":
-        lost, _ = read_log(Path(), 0)
-        sys.exit(f"{lost} orders were never handled" if lost else 0)
     main(*sys.argv[1:])

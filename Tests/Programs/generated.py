@@ -1,6 +1,6 @@
 """A pika publisher or consumer whose behaviour is a JSON object of choices, for differential.py.
 
-    generated.py publish|consume CHOICES      appends what it does to the file "log"
+    generated.py publish|consume CHOICES      prints what it does
 """
 
 import json
@@ -17,8 +17,7 @@ requeued = set()
 
 
 def note(event, order=""):
-    with open("log", "a", encoding="ascii") as log:
-        log.write(f"{time.time():.3f} {event} {order}\n")
+    os.write(1, f"{event} {order}\n".encode())
 
 
 def declare(channel):

@@ -1,3 +1,4 @@
+import Applications
 import Environment
 import Harness
 import Judging
@@ -48,7 +49,10 @@ struct ThreatsToValidity {
   }
 
   private var clients: String {
-    if run.judgement.application != nil {
+    if let application = run.judgement.application {
+      if run.hasApplicationCheck || application.summary?.promised != nil {
+        return "**The application reports its own work.** Stoat cannot tell whether that is true."
+      }
       return "**Only the wire is observed.** Stoat sees neither a message that never left the "
         + "application nor what a consumer did with one."
     }

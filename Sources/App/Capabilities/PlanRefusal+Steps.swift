@@ -55,6 +55,11 @@ extension SystemCapabilities {
       let reason = "step \(step.id) is \(step.fault.name), but there is no program \(number)"
       found.append(PlanRefusal(reason, remedy: "programs are the --app commands, counted from 1"))
     }
+    // The rest of the library's scenario also suits Stoat's own clients.
+    if programs == 0, schedule.name != "application", let step = schedule.first(.protocolFaults) {
+      let reason = "step \(step.id) is protocol-faults, but there are no programs"
+      found.append(PlanRefusal(reason, remedy: "add --app"))
+    }
     if schedule.disordersPackets,
       let lack = refusal(of: schedule.onlyLosesPackets ? .packetLoss : .packetDisorder)
     {

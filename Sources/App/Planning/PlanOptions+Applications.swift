@@ -2,6 +2,7 @@ import Configurations
 import Environment
 import Harness
 import Operations
+import Patterns
 import Program
 import Scenarios
 
@@ -39,8 +40,10 @@ extension PlanOptions {
     if applications.isEmpty {
       if applicationOptions == ApplicationOptions() { return }
       throw CommandFailure.usage(
-        "setup, helper, generator, check, start-in-order and accept are about programs: add --app")
+        "setup, helper, generator, check, promised-id, completed-id, start-in-order and accept "
+          + "are about programs: add --app")
     }
+    try applicationOptions.checkPatterns()
     if applicationOptions.commands.contains(where: \.trimmingSpace.isEmpty) {
       throw CommandFailure.usage("--setup, --helper, --generator and --check take no empty command")
     }
@@ -65,6 +68,24 @@ extension PlanOptions {
     where change.isRequired && !ApplicationPlan.guarantees.contains(change.guarantee) {
       throw CommandFailure.usage(
         "--require \(change.guarantee.rawValue) needs Stoat's own clients: remove it or --app")
+    }
+  }
+}
+
+extension ApplicationOptions {
+  fileprivate func checkPatterns() throws {
+    guard (promisedPattern == nil) == completedPatterns.isEmpty else {
+      throw CommandFailure.usage("--promised-id and --completed-id need each other; give both")
+    }
+    for pattern in completedPatterns + [promisedPattern].compactMap(\.self) {
+      do {
+        _ = try RegularExpression(pattern)
+      } catch {
+        throw CommandFailure.usage("'\(pattern)' is not a regular expression: \(error.message)")
+      }
+    }
+    if let promisedPattern, completedPatterns.contains(promisedPattern) {
+      throw CommandFailure.usage("--promised-id and --completed-id must match different lines")
     }
   }
 }

@@ -57,6 +57,11 @@ extension HistoryCheck {
       ]
       return fields.map(Readable.printable).joined(separator: "\t")
     }
-    return lines.isEmpty ? [] : ["message_id\tfinding\tpublisher\tqueue\tpublished"] + lines
+    let ids = (losses.work?.lost ?? []).map { loss in
+      [loss.id, loss.command, loss.at?.inSeconds ?? "-", loss.faults.isEmpty ? "-" : loss.faults]
+        .map(Readable.printable).joined(separator: "\t")
+    }
+    return (lines.isEmpty ? [] : ["message_id\tfinding\tpublisher\tqueue\tpublished"] + lines)
+      + (ids.isEmpty ? [] : ["never completed\tpromised by\tpromised\tfaults"] + ids)
   }
 }

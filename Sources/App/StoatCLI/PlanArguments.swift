@@ -135,6 +135,22 @@ struct PlanArguments: ParsableArguments {
   @OptionGroup(title: "Traffic") var traffic: TrafficArguments
   @OptionGroup(title: "Application") var applications: ApplicationArguments
 
+  @Option(
+    help: ArgumentHelp(
+      """
+      A regular expression for the commands' output. Its group is the ID of work that the \
+      application has accepted, and must complete exactly once. (default: none)
+      """, valueName: "pattern"))
+  var promisedId: String?
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      The same for completed work, also in the output of --check. Repeat it if several services \
+      must complete each ID. (default: none)
+      """, valueName: "pattern"))
+  var completedId: [String] = []
+
   @Flag(help: "Start each --app once the previous one uses a queue.")
   var startInOrder = false
 
@@ -176,6 +192,8 @@ struct PlanArguments: ParsableArguments {
     input.applicationOptions.helpers = applications.helper
     input.applicationOptions.generators = applications.generator
     input.applicationOptions.checks = applications.check
+    input.applicationOptions.promisedPattern = promisedId
+    input.applicationOptions.completedPatterns = completedId
     input.applicationOptions.startsInOrder = startInOrder
     input.applicationOptions.accepted = accept
     return input

@@ -156,7 +156,7 @@ public enum Fault: Hashable, Sendable {
     case .clockJump(let target, _), .clockStrobe(let target, _):
       self = .slowLinks(target.released, LinkConditions())
     case .corruptFile(let target, _): self = .wipe(target.released)
-    case .program: self = .resetClients(.all)
+    case .program, .protocolFaults: self = .resetClients(.all)
     case .crash(.channel, let target): self = .resetClients(target.released)
     case .crash(_, let target), .atCall(.crash, let target, _, _): self = .restart(target.released)
     case .atCall(.hold, let target, _, _), .checkpoint(let target):

@@ -37,6 +37,31 @@ package struct RegularExpression: Hashable, Sendable {
     return result == PCRE2_ERROR_MATCHLIMIT ? nil : result >= 0
   }
 
+  /// For each match in the lines: the first group that took part, or all of it without groups.
+  package func captures(in lines: [[UInt8]]) -> [String] {
+    guard !lines.isEmpty, let code = try? Self.compile(text) else { return [] }
+    defer { pcre2_code_free_8(code) }
+    guard let data = pcre2_match_data_create_from_pattern_8(code, nil) else { return [] }
+    defer { pcre2_match_data_free_8(data) }
+    guard let bounds = pcre2_get_ovector_pointer_8(data) else { return [] }
+    let groups = Int(pcre2_get_ovector_count_8(data))
+    var found: [String] = []
+    for line in lines {
+      var start = 0
+      while start < line.count, pcre2_match_8(code, line, line.count, start, 0, data, nil) > 0 {
+        // The bounds of a group that took no part are equal.
+        if let group = (min(1, groups - 1)..<groups).first(where: {
+          bounds[2 * $0] < bounds[2 * $0 + 1]
+        }) {
+          found.append(
+            String(decoding: line[bounds[2 * group]..<bounds[2 * group + 1]], as: UTF8.self))
+        }
+        start = max(bounds[1], start + 1)
+      }
+    }
+    return found
+  }
+
   static func compile(_ text: String) throws(SyntaxError) -> OpaquePointer {
     var error: Int32 = 0
     var offset = 0

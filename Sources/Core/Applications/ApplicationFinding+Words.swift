@@ -10,6 +10,12 @@ extension ApplicationFinding.Kind {
     case .notRehearsed: (nil, "was not fully tested")
     case .droppedAtLimit: ("message", "dropped or dead-lettered at a limit")
     case .refused: ("request", "refused by the broker")
+    case .neverCompleted: ("ID", "promised and never completed")
+    case .completedTwice: ("ID", "completed more than once")
+    case .stoppedPromising: (nil, "accepted no work after the last fault")
+    case .promisedTwice: ("ID", "promised more than once")
+    case .unknownCompletion: (nil, "could not be checked by its IDs")
+    case .pointMissed: ("protocol point", "not reached")
     case .lostWithoutConfirms: ("message", "lost without confirms")
     case .neverResent: ("message", "nacked or unconfirmed and never resent")
     case .lostInFlight: ("message", "lost in flight under automatic acks")
@@ -56,6 +62,16 @@ extension ApplicationFinding.Kind {
     case .lostWithoutConfirms: "Turn on publisher confirms, and resend what gets none."
     case .neverResent:
       "Keep each message until its confirm, and resend it after a nack or a reconnect."
+    case .neverCompleted:
+      "Promise work only once it is confirmed or stored, and ack it only once it is done. If a "
+        + "kill took only the log line, print the completed IDs from the database with --check."
+    case .completedTwice: "Make the consumer idempotent, or pass --accept completed-twice."
+    case .stoppedPromising: "Reconnect in a loop, and open a new channel after an error."
+    case .promisedTwice: "Use IDs that stay unique after a restart, and print each promise once."
+    case .unknownCompletion:
+      "Check the patterns against the output in apps/. The load must run to the end, and the "
+        + "consumers must keep up with it."
+    case .pointMissed: "Keep it busy with each kind of its work, or name the points in a scenario."
     case .lostInFlight: "Ack manually, after processing."
     case .lostByEither: "Ack manually, and run again to tell which."
     case .lostTransient: "Declare durable queues, and publish with delivery mode 2."
@@ -89,7 +105,8 @@ extension ApplicationFinding.Kind {
     case .unknownRecovery:
       "Keep it busy until the end or let it exit, and use a longer --load, or none."
     case .unknownHandling: "Ack manually, after processing."
-    case .deliveredTwice: "The consumer must be idempotent; a --check can test that."
+    case .deliveredTwice:
+      "The consumer must be idempotent; --completed-id or a --check can test that."
     case .staysClassic: "Declare it durable."
     case .refused, .checkFailed, .checkInconclusive, .unknownOutcome, .returned, .closed,
       .notFollowed, .finished, .ignoredSIGTERM, .untested, .stepFailed, .repliesLost, .wrongQueue,

@@ -8,6 +8,9 @@ package struct ApplicationFinding: Hashable, Sendable, JSONRecord {
   package enum Kind: String, Sendable, CaseIterable {
     case stepFailed = "step-failed"
     case refused
+    case neverCompleted = "never-completed"
+    case completedTwice = "completed-twice"
+    case stoppedPromising = "stopped-promising"
     case lostWithoutConfirms = "lost-without-confirms"
     case neverResent = "never-resent"
     case lostInFlight = "lost-in-flight"
@@ -40,6 +43,9 @@ package struct ApplicationFinding: Hashable, Sendable, JSONRecord {
     case unknownOutcome = "unknown-outcome"
     case unknownRecovery = "unknown-recovery"
     case unknownHandling = "unknown-handling"
+    case unknownCompletion = "unknown-completion"
+    case promisedTwice = "promised-twice"
+    case pointMissed = "point-missed"
     case untouched
     case deliveredTwice = "delivered-twice"
     case returned, closed
@@ -74,11 +80,13 @@ package struct ApplicationFinding: Hashable, Sendable, JSONRecord {
   package var cause: Cause?
   /// Whether the scenario calls it intended.
   package var isAccepted = false
+  /// Whether end-to-end evidence decides in its place.
+  package var isExplanation = false
   /// Of its first messages, the `message_id` or else the `correlation_id`.
   package var messageIDs: [String] = []
 
   /// The best verdict that a run with it can have.
-  package var verdict: Verdict { isAccepted ? .valid : kind.verdict }
+  package var verdict: Verdict { isAccepted || isExplanation ? .valid : kind.verdict }
 
   package static let codec = JSONCodec<Self>.object { field in
     try Self(
@@ -88,6 +96,7 @@ package struct ApplicationFinding: Hashable, Sendable, JSONRecord {
       example: field("detail", \.example, .string),
       cause: field("cause", \.cause, .optional(.choice), omitting: nil),
       isAccepted: field("accepted", \.isAccepted, .bool, omitting: false),
+      isExplanation: field("explanation", \.isExplanation, .bool, omitting: false),
       messageIDs: field("message_ids", \.messageIDs, .list(.string), omitting: []))
   }
 }
@@ -117,11 +126,12 @@ extension ApplicationFinding.Kind {
       .lostInDeadLettering, .discarded, .expired, .deliveryLimit, .deadLetterUnroutable,
       .returnedNeverResent, .unroutable, .neverConsumed, .neverReconnected, .neverConsumedAgain,
       .stalled, .exited, .checkFailed, .declaresClassic, .stepFailed, .droppedAtLimit, .wrongQueue,
-      .messageChanged, .repliesLost, .brokerCrashed:
+      .messageChanged, .repliesLost, .brokerCrashed, .neverCompleted, .completedTwice,
+      .stoppedPromising:
       .invalid
     case .unsupported, .starved, .checkInconclusive, .neverConnected, .malformedFrames,
       .unknownOutcome, .unknownRecovery, .unknownHandling, .unsupportedProtocol, .helperFailed,
-      .untouched, .notRehearsed:
+      .untouched, .notRehearsed, .unknownCompletion, .promisedTwice, .pointMissed:
       .unknown
     case .deliveredTwice, .returned, .closed, .staysClassic, .notFollowed, .finished,
       .ignoredSIGTERM, .untested:
@@ -141,6 +151,18 @@ extension ApplicationFinding.Kind {
       true
     default: false
     }
+  }
+
+  /// Whether it rests on a guess that no resend or report to a caller made up for a message.
+  var isGuess: Bool {
+    [.lostWithoutConfirms, .neverResent, .returnedNeverResent, .lostInFlight, .unknownHandling]
+      .contains(self)
+  }
+
+  /// Whether it is about the IDs of work, which no single program answers for.
+  package var isAboutWork: Bool {
+    [.neverCompleted, .completedTwice, .stoppedPromising, .promisedTwice, .unknownCompletion]
+      .contains(self)
   }
 
   /// Whether it is about the script or the nodes of a rehearsal, and not about a program.

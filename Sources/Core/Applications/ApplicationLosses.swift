@@ -33,14 +33,28 @@ package struct ApplicationLosses: Sendable {
   package private(set) var summary: ApplicationSummary?
   /// Nil unless the run is part of a rehearsal.
   package let migration: MigrationAudit?
+  /// Nil without patterns.
+  package let work: WorkAudit?
 
   package init(_ history: MessageTrails, plan: TestPlan, labels: @escaping LabelReader) {
     var plan = plan
     plan.application?.options.accepted += history.record.migration?.accepted ?? []
+    let options = plan.application?.options ?? ApplicationOptions()
+    work = history.record.work.map {
+      WorkAudit($0, options: options, deadline: LivenessPlan(plan).progressDeadline)
+    }
+    let hasChecked =
+      !options.checks.isEmpty && !history.record.findings.contains { $0.kind == .checkInconclusive }
+    let hasEvidence = history.record.version >= 6 && (work?.isConclusive ?? hasChecked)
     var judge = LossJudge(history, plan: plan, labels: labels)
+    judge.hasEndToEndEvidence = hasEvidence
     judge.judgeAll()
     migration = history.record.migration.map { MigrationAudit($0, history) }
-    findings = judge.findings + (migration?.findings ?? [])
+    findings = judge.findings + (migration?.findings ?? []) + (work?.findings ?? [])
+    for missed in history.record.points.filter({ $0.at == nil }).grouped(by: \.program) {
+      let names = missed.map(\.point.rawValue).joined(separator: ", ")
+      findings.add(.pointMissed, of: missed[0].program, count: missed.count, names)
+    }
     explained = judge.explained
     missing = judge.missing
     folding = judge.folding
@@ -52,7 +66,8 @@ package struct ApplicationLosses: Sendable {
       summary = ApplicationSummary(
         retried: history.trails.count(where: \.wasRetried) + judge.retriedByCopy,
         backlogs: audit.backlogs,
-        owners: history.record.owners, isOfMigration: migration != nil)
+        owners: history.record.owners, isOfMigration: migration != nil,
+        points: history.record.points, promised: work?.promised)
       includeGaps(of: history)
     }
     findings.removeAll { $0.program >= programs.count }
@@ -64,8 +79,8 @@ package struct ApplicationLosses: Sendable {
     if findings.contains(where: \.kind.preventsTest) {
       findings.removeAll { !$0.kind.preventsTest && $0.verdict != .valid }
     }
-    let options = plan.application?.options ?? ApplicationOptions()
     for index in findings.indices {
+      findings[index].isExplanation = hasEvidence && findings[index].kind.isGuess
       findings[index].isAccepted = options.accepts(
         findings[index].kind.rawValue, of: findings[index].program)
     }

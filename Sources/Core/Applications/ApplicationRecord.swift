@@ -1,6 +1,6 @@
 package import CanonicalJSON
 package import Environment
-import Harness
+package import Harness
 package import Operations
 
 /// What the recording proxy saw of the programs besides history events: apps/record.json.
@@ -73,12 +73,32 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
     }
   }
 
+  /// A protocol point that applies to a program.
+  package struct PointOutcome: Hashable, Sendable, JSONRecord {
+    package let point: ProtocolPoint
+    package let program: Int
+    /// Nil if it was not reached.
+    package let at: Instant?
+
+    package init(_ point: ProtocolPoint, of program: Int, at: Instant?) {
+      self.point = point
+      self.program = program
+      self.at = at
+    }
+
+    package static let codec = JSONCodec<Self>.object { field in
+      try Self(
+        field("point", \.point, .choice), of: field("program", \.program, .count),
+        at: field("at_ns", \.at, .optional(instant)))
+    }
+  }
+
   package static let path = "apps/record.json"
 
   /// Version 1 knows nothing of dead letters, and has shorter entries in apps/publishes.bin.
   /// Version 3 has more kinds of findings. Version 4 is that of a rehearsal, and version 5 adds the
-  /// exit codes of its script.
-  package private(set) var version: Int64 = 3
+  /// exit codes of its script. Version 6 has protocol points and IDs of work.
+  package private(set) var version: Int64 = 6
   package var programs: [Program] = []
   /// For each client of the history, its program, `drain` or `helper`.
   package var owners: [Int] = []
@@ -92,6 +112,9 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
   package var declaredAt: [Instant] = []
   package var boundAt: [Instant] = []
   package var terminations: [Termination] = []
+  package var points: [PointOutcome] = []
+  /// Nil without patterns.
+  package var work: WorkRecord?
   /// Nil unless the run is part of a rehearsal.
   package var migration: MigrationRecord? {
     didSet {
@@ -111,7 +134,7 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
     formats[Int(record.version) - 1].write(record)
   } read: { reader in
     let version = reader.value["version"]
-    let number = [1, 2, 4, 5].first { version == .integer(Int64($0)) } ?? 3
+    let number = (1...5).first { version == .integer(Int64($0)) } ?? 6
     return try formats[number - 1].read(reader)
   }
 
@@ -122,7 +145,7 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
     write: { .integer($0.nanoseconds) },
     read: { Instant(nanoseconds: try $0.integer(in: 0...Int64.max)) })
 
-  private static let formats = [1, 2, 3, 4, 5].map(format)
+  private static let formats = [1, 2, 3, 4, 5, 6].map(format)
 
   private static func format(version: Int64) -> JSONCodec<Self> {
     .object(StoredFormat("stoat-application", version: version)) { field in
@@ -141,6 +164,9 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
       record.boundAt = try field("queues_bound_ns", \.boundAt, .list(instant))
       record.terminations = try field("terminations", \.terminations, .list(.record))
       if version > 3 { record.migration = try field("migration", \.migration, .optional(.record)) }
+      if version < 6 { return record }
+      record.points = try field("points", \.points, .list(.record))
+      record.work = try field("work", \.work, .optional(.record))
       return record
     }
   }

@@ -8,6 +8,9 @@ package struct ApplicationSummary: Hashable, Sendable, JSONRecord {
   /// As `ApplicationRecord.owners`.
   package let owners: [Int]
   package var isOfMigration = false
+  package var points: [ApplicationRecord.PointOutcome] = []
+  /// How many IDs had to be completed; nil without patterns.
+  package var promised: Int?
 
   package var backlog: Int { backlogs.reduce(0) { $0 + $1.count } }
 
@@ -16,6 +19,8 @@ package struct ApplicationSummary: Hashable, Sendable, JSONRecord {
       retried: field("retried", \.retried, .count),
       backlogs: field("backlogs", \.backlogs, .list(.record)),
       owners: field("client_programs", \.owners, .list(.count)),
-      isOfMigration: field("migration", \.isOfMigration, .bool, omitting: false))
+      isOfMigration: field("migration", \.isOfMigration, .bool, omitting: false),
+      points: field("points", \.points, .list(.record), omitting: []),
+      promised: field("promised", \.promised, .optional(.count), omitting: nil))
   }
 }

@@ -15,6 +15,8 @@ struct LossJudge {
   private(set) var explained: [MessageID: ExemptionCount] = [:]
   private(set) var missing: [ApplicationLosses.MissingMessage] = []
   private(set) var folding = FoldedHistory()
+  /// A resend that cannot be recognised then leaves no doubt.
+  var hasEndToEndEvidence = false
   private(set) var walk: DeadLetterWalk
   private let history: MessageTrails
   private let plan: TestPlan
@@ -230,6 +232,9 @@ struct LossJudge {
       resendsElsewhere.contains(resendOf: trail)
     {
       return
+    } else if hasEndToEndEvidence {
+      let kind: ApplicationFinding.Kind = facts.awaitsConfirm ? .neverResent : .lostWithoutConfirms
+      add(kind, trail, failure + " and never delivered; no resend was recognised")
     } else if plan.criteria.rules.followsRetries, isOfWorker, facts.awaitsConfirm,
       repeatedWork.mayHaveSkipped(causing: trail)
     {

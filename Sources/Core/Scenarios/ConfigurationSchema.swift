@@ -18,6 +18,8 @@ enum ConfigurationSchema {
     JSONMember("helper", words("Shell commands that run beside the programs, and are not judged.")),
     JSONMember("generator", words("Shell commands that drive the programs, and stop before them.")),
     JSONMember("check", words("Shell commands that run after the programs; exit codes count.")),
+    JSONMember("promised-id", word("A regular expression for the IDs of accepted work.")),
+    JSONMember("completed-id", words("Regular expressions for the IDs of completed work.")),
     JSONMember(
       "start-in-order", ScenarioSchema.flag("Start each program once the previous uses a queue.")),
     JSONMember("accept", words("Intended findings, such as discarded; 2:discarded for program 2.")),

@@ -54,7 +54,7 @@ struct ScenarioReader {
       "queues", "workload", "tail", "load", "extend-load", "steps", "expect", "traffic",
       "include-mirrored", "require", "not-require", "claim-liveness", "groups", "deadlines",
       "simulator", "app", "setup", "helper", "generator", "check", "start-in-order", "accept",
-      "exercises",
+      "exercises", "promised-id", "completed-id",
     ] + ConfigurationReader.members
   /// How names are written.
   static let namePattern = "[a-z][a-z0-9]*(-[a-z0-9]+)*"
@@ -129,6 +129,8 @@ struct ScenarioReader {
     options.helpers = try commands("helper")
     options.generators = try commands("generator")
     options.checks = try commands("check")
+    options.promisedPattern = try root.optional("promised-id")?.string()
+    options.completedPatterns = try commands("completed-id")
     options.startsInOrder = try root.optional("start-in-order")?.bool() ?? false
     let names = ApplicationOptions.acceptableFindings
     for entry in try root.optional("accept")?.oneOrMany ?? [] {

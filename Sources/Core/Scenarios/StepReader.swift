@@ -136,7 +136,12 @@ extension StepReader {
     let form = kind.form
     let target = form.aim == .nobody ? nil : try target(kind)
     var parameter: FaultParameter?
-    if let kind = form.parameter { parameter = try self.parameter(kind) }
+    if let kind = form.parameter {
+      let isGiven = try step.optional(kind.rawValue) != nil
+      if kind != .program || form.requiresParameter || isGiven {
+        parameter = try self.parameter(kind)
+      }
+    }
     var options = FaultOptions()
     for option in form.options {
       guard let value = try step.optional(option.name) else { continue }

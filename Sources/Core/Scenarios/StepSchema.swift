@@ -62,6 +62,7 @@ enum StepSchema {
   private struct Form: Hashable {
     var aim: FaultAim
     var parameter: FaultParameter.Kind?
+    var requiresParameter: Bool
     var options: [FaultOption]
   }
 
@@ -70,7 +71,8 @@ enum StepSchema {
     var forms: [(form: Form, kinds: [FaultKind])] = []
     for kind in FaultKind.allCases {
       let form = Form(
-        aim: kind.form.aim, parameter: kind.form.parameter, options: kind.form.options)
+        aim: kind.form.aim, parameter: kind.form.parameter,
+        requiresParameter: kind.form.requiresParameter, options: kind.form.options)
       if let index = forms.firstIndex(where: { $0.form == form }) {
         forms[index].kinds.append(kind)
       } else {
@@ -103,7 +105,7 @@ enum StepSchema {
       members.append(JSONMember(option.name, false))
     }
     // A scenario has a default queue type, which a plan has not.
-    if let parameter = form.parameter, parameter.isRequired, parameter != .queues {
+    if let parameter = form.parameter, form.requiresParameter, parameter != .queues {
       required.append(.string(parameter.rawValue))
     }
     return [

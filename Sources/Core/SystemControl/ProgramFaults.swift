@@ -8,4 +8,6 @@ package protocol ProgramFaults: Sendable {
   func interrupt(_ program: Int, by fault: ProgramFault) async throws(SystemFailure) -> String
   /// Starts or resumes a program that `interrupt` was called for.
   func restore(_ program: Int, after fault: ProgramFault) async throws(SystemFailure)
+  /// Carries out a `protocol-faults` step, and returns how many points fired.
+  func fail(atPointsOf fault: Fault) async throws(SystemFailure) -> Int
 }

@@ -56,6 +56,52 @@ import Testing
     #expect(try findings().contains("check-failed") == (code == 1))
   }
 
+  /// Neither program flushes its output, and the consumer is killed.
+  @Test(arguments: [("late", 0), ("early", 1)] as [(String, Int32)])
+  func anEarlyAckBreaksAPromise(acks: String, code: Int32) async throws {
+    try write(
+      """
+      name: points
+      summary: A test.
+      tail: 2s
+      promised-id: 'accepted (\\S+)'
+      completed-id: 'done (\\S+)'
+      accept: completed-twice
+      steps: [{at: 2s, fault: protocol-faults, points: [kill-after-ack, nack-publish]}]
+      """, to: "s.yaml")
+    let summary = try await stoat(
+      "compare -q --system embedded --nodes 1 --queue-types quorum --scenario s.yaml",
+      apps: ["publish | grep -v refused | cat", acks].map {
+        "$ROOT/Tests/Programs/promises.py " + $0
+      }, exit: code)
+    let text = summary.spaceSeparatedWords.joined(separator: " ")
+    #expect(text.contains(code == 0 ? "it completed all" : "kill-after-ack of program 2"))
+    #expect(try self.text("report.html").contains("does not apply"))
+    try await stoat("verify \(run())", exit: 0)
+  }
+
+  @Test func aCheckThatListsNothingIsNotOverruledByTheLog() async throws {
+    try await stoat(
+      "compare -q --system embedded --nodes 1 --queue-types quorum --scenario none --load 3s "
+        + #"--promised-id accepted.(\S+) --completed-id done.(\S+) --check true"#,
+      apps: ["publish", "late"].map { "$ROOT/Tests/Programs/promises.py " + $0 }, exit: 2)
+    #expect(try findings().first == "check-inconclusive")
+  }
+
+  @Test func storedIDsAreCheckedAgain() async throws {
+    let fixture = ProjectFiles.root + "/Tests/Fixtures/application-4.tar.gz"
+    try await stoat("verify \(fixture)", exit: 0)
+    #expect(try await stoat("check \(fixture) --explain", exit: 1).contains("never completed\t"))
+  }
+
+  @Test(arguments: [
+    ("--promised-id a", "need each other"), ("--promised-id ( --completed-id b", "not a regular"),
+    ("--promised-id a --completed-id a", "different lines"),
+  ])
+  func wrongPatternsAreRefused(options: String, words: String) async throws {
+    #expect(try await stoat("plan " + options, apps: ["true"], exit: 64).contains(words))
+  }
+
   @Test func aScenarioBringsTheEnvironment() async throws {
     try write(
       """

@@ -336,7 +336,7 @@ struct PlanDigests {
     "sibling-unbind": 0xb710004a8e592279,
     "exclusive-partition": 0x7660829b8ed8fc04,
     "stream-leader-removed": 0xd7437151344497e8,
-    "application": 0x8a0ccd5cdf5926cf,
+    "application": 0x2fbe33a9e3a43c64,
     "deposed-leader": 0x6e6d9e8c573030fe,
     "split-vote": 0x75d28e624b6931e8,
     "unsynced-majority": 0x6eba20b59a3a5763,

@@ -54,14 +54,12 @@ import Testing
 
   /// Beside a busy flow, a second one publishes every two seconds.
   @Test(
-    arguments: [(1, 2, []), (1, 99, ["unknown-recovery"]), (20, 2, ["unknown-recovery"])]
-      as [(Int, Int, [String])])
-  func aRareOrSlowedFlowIsComparedToo(burst: Int, period: Int, expected: [String]) throws {
+    arguments: [(2, []), (99, ["unknown-recovery"])] as [(Int, [String])])
+  func aRareFlowIsComparedToo(period: Int, expected: [String]) throws {
     let talk = try Conversation()
     try talk.declare("bills")
     for second in 1...45 {
       if second == 6 { try talk.reset() }
-      for _ in 1..<(second < 6 ? burst : 1) { try talk.publish("more") }
       if second % (second < 6 ? 2 : period) == 0 { try talk.publish("bill", key: "bills") }
       try talk.publishOrder()
     }

@@ -24,7 +24,7 @@ import Testing
         let isAimed = form.aim == .nobody || target != nil
         let isGiven =
           parameter.map { $0.kind == form.parameter }
-          ?? (form.parameter.map { !$0.isRequired } ?? true)
+          ?? (form.parameter == nil || !form.requiresParameter)
         let fault = form.fault(target, parameter)
         #expect((fault != nil) == (isAimed && isGiven), "\(String(describing: parameter))")
         guard let fault else { continue }
@@ -41,7 +41,7 @@ import Testing
     #expect(
       aims[.nobody] == [
         .ring, .heal, .setMirroring, .synchronise, .enableFeatureFlags, .killProgram, .stopProgram,
-        .pauseProgram,
+        .pauseProgram, .protocolFaults,
       ])
     #expect(
       aims[.part] == [.isolate, .bridge, .oneWay, .oneWayStream, .slowLinks, .wipe, .killForever])

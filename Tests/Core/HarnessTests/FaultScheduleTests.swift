@@ -32,6 +32,8 @@ import Testing
       .clockStrobe(.random, FaultOptions().setting(.direction, to: ClockDirection.backward)),
       .corruptFile(.random, FaultOptions().setting(.files, to: [DataFileRole.snapshot])),
       .cutLink(.list([.node(NodeID(1)), .node(NodeID(2))])),
+      .protocolFaults(number: nil, FaultOptions()),
+      .protocolFaults(number: 2, FaultOptions().setting(.points, to: [ProtocolPoint.loseAck])),
       .program(.kill, number: 1, FaultOptions()), .program(.stop, number: 16, FaultOptions()),
       .program(.pause, number: 2, FaultOptions().setting(.downtime, to: Duration.seconds(9))),
     ] + ErlangProcess.allCases.map { .crash($0, .random) }

@@ -17,7 +17,7 @@ import Testing
     #expect(
       kinds(\.isConfinedToTarget)
         == interruptions.union([.isolate, .start, .resume, .replaceNode, .drain, .revive]))
-    let ofPrograms: Set<FaultKind> = [.killProgram, .stopProgram, .pauseProgram]
+    let ofPrograms: Set<FaultKind> = [.killProgram, .stopProgram, .pauseProgram, .protocolFaults]
     #expect(kinds { $0.has(.interruptsProgram) } == ofPrograms)
     #expect(
       kinds { $0.endedBy != .heal && !$0.operatesOnNode }

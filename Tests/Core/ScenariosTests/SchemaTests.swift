@@ -92,7 +92,7 @@ import YAMLDocuments
       #expect(try isValid(text) == isReadable(text), "\(step)")
       if isReadable(text) { accepted += 1 }
     }
-    #expect(accepted == (kind == .heal || kind == .transferLeader ? 2 : 1))
+    #expect(accepted == ([.heal, .transferLeader, .protocolFaults].contains(kind) ? 2 : 1))
   }
 
   @Test func targetsAndOccasionsAreThoseOfTheReader() throws {

@@ -16,7 +16,13 @@ package struct ApplicationResult: Hashable, Sendable, JSONRecord {
   package var verdict: Verdict { findings.map(\.verdict).max() ?? .valid }
 
   /// The messages that are gone through the programs' own choices, unless that is intended.
-  package var lost: Int { findings(.invalid).filter(\.kind.isLoss).reduce(0) { $0 + $1.count } }
+  /// A lost message may also be a lost ID.
+  package var lost: Int {
+    let failures = findings(.invalid)
+    return max(
+      failures.filter(\.kind.isLoss).reduce(0) { $0 + $1.count },
+      failures.filter { $0.kind == .neverCompleted }.reduce(0) { $0 + $1.count })
+  }
 
   /// Such as `program 2 (consume.py)`.
   package func label(of program: Int) -> String {
@@ -82,7 +88,10 @@ extension ApplicationFinding {
     if kind == .unsupportedProtocol { return "a command " + words.event }
     if kind == .helperFailed { return "a helper or generator " + words.event }
     if kind == .checkFailed || kind == .checkInconclusive { return "the check " + words.event }
-    return subject + " "
+    if kind.isAboutWork, let unit = words.unit {
+      return Readable.counted(count, unit + " was", unit + "s were") + " " + words.event
+    }
+    return (kind.isAboutWork ? "the application" : subject) + " "
       + (words.unit.map { "had \(Readable.counted(count, $0)) " } ?? "") + words.event
   }
 }

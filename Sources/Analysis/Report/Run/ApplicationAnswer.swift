@@ -33,7 +33,19 @@ struct ApplicationAnswer {
       let followed = Readable.counted(runs.reduce(0) { $0 + $1.followedMessages }, "message")
       let clauses = accepted.map { $0.clause(in: runs[0].judgement.application) }
       let intended = accepted.isEmpty ? "" : "as intended, \(Readable.list(clauses)); otherwise "
-      answer = "the application survived\(share(runs)): \(intended)none of \(followed) was lost"
+      let promised = runs.compactMap(\.judgement.application?.summary?.promised)
+      if promised.count == runs.count {
+        let ids = Readable.counted(promised.reduce(0, +), "ID")
+        answer =
+          "the application survived\(share(runs)): \(intended)it completed all \(ids) "
+          + "promised during the load"
+      } else if runs.allSatisfy(\.hasApplicationCheck) {
+        answer = "the application survived\(share(runs)): \(intended)its check passed"
+      } else {
+        answer =
+          "\(intended)nothing was lost on the wire\(share(runs)) (\(followed)); processing was not "
+          + "checked"
+      }
     }
     return Readable.printable("On \(kind.displayName) queues, \(answer).")
   }
@@ -71,6 +83,8 @@ extension RunResult {
   var applicationKind: QueueKind? {
     judgement.application == nil ? nil : origin?.plan.application?.kind ?? kinds.last
   }
+
+  var hasApplicationCheck: Bool { origin?.plan.application?.options.checks.isEmpty == false }
 
   var applicationFindings: [ApplicationFinding] { judgement.application?.findings ?? [] }
 

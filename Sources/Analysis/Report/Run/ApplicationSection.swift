@@ -1,4 +1,5 @@
 import Applications
+import Environment
 import Harness
 import Judging
 
@@ -6,15 +7,18 @@ import Judging
 struct ApplicationSection {
   private static let blindSpots =
     "The wire cannot show a message that never left the application, or what a consumer did with "
-    + "one that it received; a --check can."
+    + "one that it received; --promised-id and --completed-id can."
 
   let result: ApplicationResult
   private let hasLosses: Bool
+  /// Empty if patterns or a check have looked at the processing.
+  private let caveats: [String]
 
   init?(_ run: RunResult) {
     guard let result = run.judgement.application else { return nil }
     self.result = result
     hasLosses = result.lost + run.lostByBroker > 0
+    caveats = run.hasApplicationCheck || result.summary?.promised != nil ? [] : [Self.blindSpots]
   }
 
   private static func recovery(of program: ApplicationRecord.Program) -> String? {
@@ -24,7 +28,8 @@ struct ApplicationSection {
   private static func title(of finding: ApplicationFinding, in result: ApplicationResult? = nil)
     -> String
   {
-    let name = finding.kind.rawValue + (finding.isAccepted ? ", accepted" : "")
+    let role = finding.isAccepted ? ", accepted" : finding.isExplanation ? ", explanation" : ""
+    let name = finding.kind.rawValue + role
     return "\(Readable.sentence(finding.clause(in: result))) (\(name))"
   }
 
@@ -33,12 +38,12 @@ struct ApplicationSection {
   }
 
   private static func details(of finding: ApplicationFinding) -> [String] {
-    let isCounted = finding.kind.words.unit != nil
-    let isOfCheck = [.checkFailed, .checkInconclusive].contains(finding.kind)
+    let isCounted = finding.kind.words.unit != nil && finding.kind != .pointMissed
+    let isVerbatim = [.checkFailed, .checkInconclusive, .pointMissed].contains(finding.kind)
     var lines = [
       isCounted
         ? "First: " + finding.example
-        : isOfCheck ? finding.example : Readable.sentence(finding.example)
+        : isVerbatim ? finding.example : Readable.sentence(finding.example)
     ]
     if !finding.messageIDs.isEmpty, finding.verdict != .valid {
       let others = finding.count - finding.messageIDs.count
@@ -64,6 +69,24 @@ struct ApplicationSection {
     return remarks
   }
 
+  private var points: [ApplicationRecord.PointOutcome] { result.summary?.points ?? [] }
+
+  /// Protocol points against programs.
+  private var pointTables: [Block] {
+    let programs = result.programs.indices
+    let rows = points.grouped(by: \.point).map { own -> [RichText] in
+      [.code(own[0].point.rawValue)]
+        + programs.map { program in
+          guard let outcome = own.first(where: { $0.program == program }) else {
+            return .text("does not apply")
+          }
+          return outcome.at.map { .text($0.inSeconds) } ?? .strong("not reached")
+        }
+    }
+    let columns: [DataTable.Column] = ["point"] + programs.map { .text(result.label(of: $0)) }
+    return rows.isEmpty ? [] : [.table(DataTable("When each point fired", columns, rows: rows))]
+  }
+
   var blocks: [Block] {
     let rows = result.programs.enumerated().map { index, program -> [RichText] in
       let counts =
@@ -84,17 +107,19 @@ struct ApplicationSection {
             + Self.details(of: $0).map(RichText.text)
         }),
       .table(DataTable("Programs, with links to their output", columns, rows: rows)),
-      .list(texts: remarks), .note(.text(Self.blindSpots)),
-    ]
+    ] + pointTables + [.list(texts: remarks)] + caveats.map { .note(.text($0)) }
   }
 
   func lines(_ layout: SummaryLayout) -> [String] {
     var lines = result.programs.enumerated().flatMap { index, program in
-      layout.paragraph(
+      let reached = points.filter { $0.program == index && $0.at != nil }.map(\.point.rawValue)
+      let counts = layout.paragraph(
         "Program \(index + 1) (\(Readable.shortened(program.command, to: 40))): published "
           + "\(Readable.count(program.published)), "
           + "received \(Readable.count(program.received))"
           + (Self.recovery(of: program).map { ", recovered within " + $0 } ?? ""))
+      let text = "Points: " + reached.joined(separator: ", ")
+      return counts + (reached.isEmpty ? [] : layout.paragraph(text, first: "  ", rest: "    "))
     }
     for finding in result.findings {
       lines += layout.paragraph(Self.title(of: finding), tone: Self.tone(of: finding))
@@ -103,6 +128,6 @@ struct ApplicationSection {
       }
     }
     lines += remarks.flatMap { layout.paragraph($0) }
-    return lines + layout.paragraph(Self.blindSpots, tone: .faint)
+    return lines + caveats.flatMap { layout.paragraph($0, tone: .faint) }
   }
 }

@@ -90,6 +90,8 @@ extension OptionReader<PlanInput> {
       .list("helper", \.applicationOptions.helpers),
       .list("generator", \.applicationOptions.generators),
       .list("check", \.applicationOptions.checks),
+      .text("promised-id", \.applicationOptions.promisedPattern),
+      .list("completed-id", \.applicationOptions.completedPatterns),
       .flag("start-in-order", \.applicationOptions.startsInOrder),
       .list("accept", \.applicationOptions.accepted),
     ]

@@ -107,11 +107,11 @@ struct ChannelTap {
       consumer.begin(
         consumer: delivery.consumerTag, tag: delivery.deliveryTag,
         isRedelivered: delivery.redelivered,
-        route: Flow.Route(exchange: delivery.exchange, key: delivery.routingKey))
+        exchange: delivery.exchange)
     case .basic(.getOk(let delivery)):
       consumer.begin(
         consumer: nil, tag: delivery.deliveryTag, isRedelivered: delivery.redelivered,
-        route: Flow.Route(exchange: delivery.exchange, key: delivery.routingKey))
+        exchange: delivery.exchange)
     case .basic(.getEmpty): consumer.answer(consumer: nil, &run)
     case .basic(.consumeOk(let tag)): consumer.answer(consumer: tag, &run)
     case .basic(.cancel(let tag, _)): consumer.cancel(tag, byBroker: true, &run)
@@ -170,16 +170,11 @@ struct ChannelTap {
       run.topology.declare(exchange, in: host)
     case .queue(.bind(let request)):
       run.topology.bind(binding(request), to: request.exchange, in: host, at: run.now)
-      if let pattern = run.topology.pattern(binding(request), of: request.exchange, in: host) {
-        run.programs[program].flows.bind(pattern)
-      }
     case .exchange(.bind(let request)):
       run.topology.bind(binding(request), to: request.source, in: host, at: run.now)
     case .queue(.unbind(let request)):
       run.topology.unbind(binding(request), from: request.exchange, in: host)
-      run.programs[program].flows.unbind(
-        run.topology.pattern(binding(request), of: request.exchange, in: host),
-        key: request.routingKey, from: request.exchange)
+      run.programs[program].flows.unbind(from: request.exchange)
       consumer.purge(resolved(request.queue), &run)
     case .queue(.delete(let queue, _, _, _)):
       consumer.purge(resolved(queue), &run)

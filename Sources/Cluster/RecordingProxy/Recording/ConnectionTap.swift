@@ -9,6 +9,7 @@ import Operations
 /// After a malformed frame, both directions pass unread, so that the broker answers as it would
 /// without the proxy. Another protocol is refused, because its deliveries would look like losses.
 struct ConnectionTap {
+  var filter = PointFilter()
   private let program: Int
   private let node: NodeID
   private var fromClient = FrameSplitter()
@@ -53,8 +54,17 @@ struct ConnectionTap {
     splitter.frameMax = frameMax
     do throws(WireError) {
       try splitter.split(input) { bytes, frame in
-        if !take(bytes, frame, isFromClient: isFromClient, &output, &run) {
-          output.octets(bytes[frame.range])
+        switch fate(of: bytes, frame, isFromClient: isFromClient, &run) {
+        case .pass:
+          if !take(bytes, frame, isFromClient: isFromClient, &output, &run) {
+            output.octets(bytes[frame.range])
+          }
+        case .recordOnly:
+          var lost = WireWriter()
+          _ = take(bytes, frame, isFromClient: isFromClient, &lost, &run)
+        case .replace(let methods):
+          for method in methods { send(method, on: frame.channel, &output, &run) }
+        case .drop: break
         }
       }
     } catch {
@@ -63,6 +73,37 @@ struct ConnectionTap {
     }
     if isFromClient { fromClient = splitter } else { fromBroker = splitter }
     return output.bytes
+  }
+
+  private mutating func fate(
+    of bytes: [UInt8], _ frame: FrameSplitter.Slice, isFromClient: Bool, _ run: inout Recording
+  ) -> PointFilter.Fate {
+    guard !run.points.planned.isEmpty, isOpen, program < run.judged else { return .pass }
+    var reader = WireReader(bytes, in: frame.payload)
+    let method = frame.type == FrameType.method ? try? Method(from: &reader) : nil
+    return filter.fate(
+      of: method, on: frame.channel, channels[frame.channel], isFromClient: isFromClient,
+      program: program, &run)
+  }
+
+  /// The nack of a withheld publish, unless content is passing on its channel.
+  mutating func takeNack(_ run: inout Recording) -> [UInt8] {
+    var output = WireWriter()
+    let nack = filter.takeNack { [channels, fromBroker] number, _ in
+      guard let channel = channels[number], channel.closeCode == nil else { return false }
+      return !channel.publisher.isInContent && !channel.consumer.isInContent
+        && fromBroker.rest.isEmpty
+    }
+    if let nack { send(nack.method, on: nack.channel, &output, &run) }
+    return output.bytes
+  }
+
+  /// Records and writes a method in the name of the broker.
+  private mutating func send(
+    _ method: Method, on number: UInt16, _ output: inout WireWriter, _ run: inout Recording
+  ) {
+    try? output.method(method, channel: number, frameMax: frameMax)
+    take(method, on: number, isFromClient: false, &run)
   }
 
   /// Returns whether it has written a replacement for the frame.

@@ -44,7 +44,7 @@ struct ConsumeTap {
   private var remaining: UInt64 = 0
   private var unacked: Deque<Unacked> = []
   /// Of the delivery whose content is passing.
-  private var route = Flow.Route()
+  private var exchange = ""
   private var temporaries = TemporaryDeliveries()
   private var highestTag: UInt64 = 0
   /// Whether an ack has settled a delivery.
@@ -54,6 +54,14 @@ struct ConsumeTap {
   init(_ sessions: ChannelSessions) { self.sessions = sessions }
 
   private var program: Int { sessions.program }
+
+  var holdsDeliveries: Bool { !unacked.isEmpty }
+  var isInContent: Bool { current != nil }
+
+  /// Whether the queue of a consumer, or else of the oldest request, is followed.
+  func isFollowed(_ consumer: String?) -> Bool {
+    (consumer.map { consumers[$0] } ?? requests.first)?.session != nil
+  }
 
   func roles(at now: Instant) -> [ProgramWatch.Role] {
     let isPolling = lastGet.map { !requests.isEmpty || now - $0.at < ProgramWatch.idleTime } == true
@@ -142,8 +150,8 @@ struct ConsumeTap {
   }
 
   /// `consumer` is nil for the answer to a `basic.get`.
-  mutating func begin(consumer: String?, tag: UInt64, isRedelivered: Bool, route: Flow.Route) {
-    self.route = route
+  mutating func begin(consumer: String?, tag: UInt64, isRedelivered: Bool, exchange: String) {
+    self.exchange = exchange
     highestTag = tag
     let source =
       if let consumer { consumers[consumer] ?? cancelled.last { $0.tag == consumer }?.source } else
@@ -154,7 +162,6 @@ struct ConsumeTap {
   /// Returns false if no delivery has begun, so that the header is that of a returned message.
   mutating func take(_ header: RawContentHeader, ids: [MessageID], _ run: inout Recording) -> Bool {
     guard let source = current?.source else { return false }
-    if source.session == nil { route.headers = header.headers }
     message = source.session.flatMap { identify(among: ids, from: $0.queue, header, run) }
     if run.migration != nil, let queue = source.session?.queue {
       noteMigrated(from: queue, isStray: message == nil && !ids.isEmpty, &run)
@@ -184,8 +191,8 @@ struct ConsumeTap {
   }
 
   private func noteMigrated(from queue: QueueID, isStray: Bool, _ run: inout Recording) {
-    if route.exchange.hasBytePrefix(run.scriptPrefix) {
-      run.topology.learn(exchange: route.exchange, leadingTo: queue)
+    if exchange.hasBytePrefix(run.scriptPrefix) {
+      run.topology.learn(exchange: exchange, leadingTo: queue)
     }
     guard isStray, run.migration?.hasOwnClients == true else { return }
     let name = run.topology[queue].plan.name
@@ -204,8 +211,7 @@ struct ConsumeTap {
       run.programs[program].noteDelivery(source.role)
     }
     guard let session = source.session else {
-      let destinations = route.temporaries(among: run.programs[program].flows.patterns)
-      temporaries.receive(tag, for: destinations, on: source.subscription)
+      temporaries.receive(tag, through: exchange, on: source.subscription)
       if source.isAutomatic {
         temporaries.settle(tag, multiple: false, as: .ack, by: program, &run)
       }

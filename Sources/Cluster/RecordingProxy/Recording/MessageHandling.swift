@@ -15,6 +15,8 @@ struct MessageHandling {
   private(set) var lastDelivery: Instant?
   /// The longest that it took for an ack, with no fault in between.
   private(set) var longestWait = Duration.zero
+  /// How long it took for the last such ack.
+  private(set) var lastWait = Duration.zero
   private var work: [QueueID: Work] = [:]
 
   mutating func receive(from queue: QueueID, at now: Instant) {
@@ -34,7 +36,8 @@ struct MessageHandling {
     if kind == .discard { own.lastDiscard = now }
     if kind == .ack {
       if let since = own.waitingSince, lastFault ?? .zero <= since {
-        longestWait = max(longestWait, now - since)
+        lastWait = now - since
+        longestWait = max(longestWait, lastWait)
       }
       own.waitingSince = own.held > 0 ? now : nil
       lastAck = now

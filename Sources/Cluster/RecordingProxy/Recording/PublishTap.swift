@@ -22,7 +22,7 @@ struct PublishTap {
 
   var mode = Mode.unconfirmed
   private var sessions: ChannelSessions
-  private var sequence: UInt64 = 0
+  private(set) var sequence: UInt64 = 0
   private var request: (exchange: String, key: String, isMandatory: Bool)?
   /// The message whose body is passing.
   private var current: [Copy] = []
@@ -41,6 +41,17 @@ struct PublishTap {
   init(_ sessions: ChannelSessions) { self.sessions = sessions }
 
   private var program: Int { sessions.program }
+
+  var awaitsConfirm: Bool { !unanswered.isEmpty }
+  var isInContent: Bool { request != nil || !current.isEmpty || unrouted != nil }
+
+  /// Whether a publish goes to a followed queue. If that depends on its headers, which come later,
+  /// the channel's earlier publishes decide.
+  func isFollowed(key: String, through exchange: String, _ run: inout Recording) -> Bool {
+    let route = run.topology.route(
+      key: key, headers: nil, through: exchange, in: sessions.virtualHost)
+    return !route.queues.isEmpty || (!route.isTemporary && !exchange.isEmpty && lastPublish != nil)
+  }
 
   func isActive(at now: Instant, within time: Duration) -> Bool {
     !unanswered.isEmpty || lastPublish.map { now - $0 < time } == true
@@ -61,7 +72,7 @@ struct PublishTap {
       (route.queues, route.doubt) = ([], "its header has no room for an ID")
     }
     run.programs[program].summary.published += 1
-    count(Flow.Route(exchange: exchange, key: key, headers: headers), along: route, &run)
+    if route.isTemporary { run.count(.publishing(to: .temporary(exchange: exchange)), of: program) }
     // RabbitMQ adds headers to a dead letter.
     run.migration?.publishedBytes +=
       Int(clamping: min(header.bodySize, 1 << 32)) + header.payload.count + 1_000
@@ -107,17 +118,6 @@ struct PublishTap {
     (remaining, digest) = (header.bodySize, Hasher())
     take(body: [], &run)
     return ids
-  }
-
-  /// Counts the flows that need no confirm, which are all but those to a followed queue.
-  private func count(_ published: Flow.Route, along route: Topology.Route, _ run: inout Recording) {
-    if route.isTemporary {
-      for destination in published.temporaries(among: run.programs.flatMap(\.flows.patterns)) {
-        run.count(.publishing(to: destination), of: program)
-      }
-    } else if let destination = published.byKey {
-      run.count(.publishing(to: destination), of: program)
-    }
   }
 
   private mutating func route(
@@ -254,6 +254,7 @@ struct PublishTap {
       run.programs[program].lastProgress = run.now
       noteArrival(of: copy, &run)
     }
+    if !outcome.isConfirmed, !answered.isEmpty { run.lastUnconfirmed = run.now }
     run.programs[program].unconfirmed -= answered.count
     unanswered.removeSubrange(answered)
   }

@@ -18,6 +18,14 @@ extension Recording {
     return outage
   }
 
+  /// Whether a program has published to a queue more recently than its usual pauses explain.
+  var isPublishing: Bool {
+    programs.prefix(judged).flatMap(\.flows.flows).contains { flow in
+      guard flow.key.isPublishing, case .queue = flow.key.destination else { return false }
+      return now - flow.pace.last < flow.pace.before.patience
+    }
+  }
+
   var lacksFeature: Bool { findings.contains(where: \.kind.preventsTest) }
 
   /// Why a longer load could still change the result; nil if it could not.

@@ -34,6 +34,11 @@ struct Recording {
   /// Nil before the first fault.
   private(set) var faults: FaultPeriod?
   var reach = FaultReach()
+  var points = PointProgress()
+  /// When a publish last ended without its confirm, so that a resend may be due.
+  var lastUnconfirmed: Instant?
+  /// The faults and protocol points, as they began.
+  private var faultLog: [WorkRecord.Entry] = []
   /// Whether a generator or a helper that published has exited, so that programs may be idle.
   var hasEndedLoad = false
   /// The time of the bytes that are being processed.
@@ -87,6 +92,7 @@ struct Recording {
     record.declaredAt = topology.queues.map(\.declaredAt)
     record.boundAt = topology.queues.map(\.boundAt)
     record.terminations = terminations
+    record.points = points.outcomes
     record.migration = migration
     record.owners = clients.map(\.program)
     record.automaticClients = clients.indices.filter { clients[$0].use == .consumeAutomatically }
@@ -108,8 +114,27 @@ struct Recording {
     if let faults, fault.stage == .began, FaultKind(rawValue: fault.name)?.isRestoring == false {
       for index in 0..<judged { programs[index].flows.noteFault(at: now, after: faults) }
     }
+    let kind = FaultKind(rawValue: fault.name)
+    if fault.stage == .began, kind?.isRestoring == false, kind != .protocolFaults {
+      noteFault(([fault.name] + fault.nodes.map(\.description)).joined(separator: " "))
+    }
     extendFaultPeriod()
     reach.observe(fault, programs: judged)
+  }
+
+  mutating func noteFault(_ name: String) { faultLog.append(WorkRecord.Entry(name, at: now)) }
+
+  /// Adds what the output of the commands does not show.
+  func withFaults(_ output: WorkRecord) -> WorkRecord {
+    var work = output
+    (work.faults, work.lastFault) = (faultLog, lastFault)
+    for index in work.sources.indices {
+      guard let number = Int(work.sources[index].log), programs[number - 1].hasExited else {
+        continue
+      }
+      work.sources[index].hasEnded = true
+    }
+    return work
   }
 
   /// What the programs do afterwards is compared with what they did before the period.

@@ -249,14 +249,6 @@ struct Topology {
     exchanges[name] = exchange
   }
 
-  /// Nil unless the binding leads to a temporary queue, and stands for many routing keys.
-  func pattern(_ binding: RoutingBinding, of source: String, in host: String) -> BindingPattern? {
-    guard binding.target == .queue(Self.temporary),
-      let type = exchanges[QualifiedName.of(source, in: host)]?.declaration.type
-    else { return nil }
-    return BindingPattern(binding, of: source, type: type)
-  }
-
   /// Temporary queues share their bindings, so those stay.
   mutating func unbind(_ binding: RoutingBinding, from source: String, in host: String) {
     version += 1

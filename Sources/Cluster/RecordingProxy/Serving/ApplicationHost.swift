@@ -16,7 +16,7 @@ package final class ApplicationHost: ApplicationPool {
   package let maxClients: Int
   package let maxQueues: Int
 
-  private let plan: TestPlan
+  let plan: TestPlan
   let application: ApplicationPlan
   let proxy: ProxyServer
   let commands: CommandSupervisor
@@ -24,8 +24,10 @@ package final class ApplicationHost: ApplicationPool {
   let serving: Lock<[NodeID]>
   /// The virtual hosts that are drained on other nodes.
   let elsewhere = Lock<[String: [NodeID]]>([:])
-  private let migration: MigrationRecord?
-  private let system: any DefinitionsImport
+  /// Nil without patterns.
+  let work: WorkLog?
+  let migration: MigrationRecord?
+  let system: any DefinitionsImport
   /// As the broker has them.
   private let virtualHosts: [ApplicationDefinitions.VirtualHost]
   private let store: @Sendable ([UInt8]) -> Void
@@ -66,10 +68,15 @@ package final class ApplicationHost: ApplicationPool {
     recording.isModel = release == nil
     recording.migration = migration?.record
     recording.scriptPrefix = migration?.scriptPrefix ?? ""
+    recording.points.planned = plan.schedule.steps.flatMap {
+      $0.fault.aims(among: application.commands.count)
+    }
+    work = WorkLog(application.options, directory: directory, clock: clock)
     proxy = ProxyServer(
       recording, loop: loop, clock: clock, preferred: migration == nil ? plan.targetedNodes : [],
       endpoint: system.endpoint)
-    commands = CommandSupervisor(application, proxy: proxy, token: token, directory: directory)
+    commands = CommandSupervisor(
+      application, proxy: proxy, work: work, token: token, directory: directory)
   }
 
   package func sendEvents(to sink: @escaping @Sendable (TimedEvent) -> Void) {
@@ -119,7 +126,7 @@ package final class ApplicationHost: ApplicationPool {
   }
 
   /// Notes exits, and stores what has been recorded of publishes.
-  private func poll() {
+  func poll() {
     commands.noteExits()
     proxy.record { store(exchange(&$0.publishes, with: [])) }
   }
@@ -132,7 +139,24 @@ package final class ApplicationHost: ApplicationPool {
     }
   }
 
-  package var pendingRecovery: String? { proxy.record { $0.pendingRecovery } }
+  package var pendingRecovery: String? {
+    // A longer load cannot undo a crash.
+    let hasFailed = proxy.record { run in
+      run.findings.contains {
+        $0.kind == .exited && !application.options.accepts($0.kind.rawValue, of: $0.program)
+      }
+    }
+    if hasFailed || lacksFeature { return nil }
+    let isSilent = workRecord?.silentSources.contains { !$0.hasEnded } == true
+    return proxy.record { $0.pendingRecovery } ?? (isSilent ? "no new work is accepted" : nil)
+  }
+
+  private var workRecord: WorkRecord? {
+    work.map { log in
+      let record = log.record
+      return proxy.record { $0.withFaults(record) }
+    }
+  }
 
   package var lacksFeature: Bool { proxy.record { $0.lacksFeature } }
 
@@ -158,61 +182,6 @@ package final class ApplicationHost: ApplicationPool {
         drain(host.name, through: try await proxy.listen(for: own, nodes: nodes))
       }
     }
-  }
-
-  /// For a check or a migration, the consumers first get time to finish what has been sent.
-  private func endCommands() async throws {
-    let programs = Array(application.commands.indices)
-    var isFinished = true
-    if lacksFeature {
-      await commands.stopAll()
-      return await proxy.close()
-    }
-    await commands.stopGenerators()
-    if !application.options.checks.isEmpty || migration?.hasOwnClients == false {
-      await commands.stop(
-        programs: proxy.record { run in programs.filter { !run.programs[$0].isConsumer } })
-      isFinished = try await awaitBacklog()
-    }
-    // A program that keeps publishing always has a backlog, and its check must allow for that.
-    let isPublishing = proxy.record { run in
-      run.programs.contains { run.now - ($0.lastArrival ?? .zero) < ProgramWatch.idleTime }
-    }
-    await commands.stop(programs: programs)
-    try await commands.runChecks(isCutShort: !isFinished && !isPublishing)
-    await commands.stopAll()
-    // Their last bytes may still be on the way.
-    try await Task.sleep(for: .milliseconds(500))
-    await proxy.close()
-  }
-
-  /// Waits until the queues that lead to a consumer are empty, for as long as their backlog reaches
-  /// new lows. Returns whether they are.
-  private func awaitBacklog() async throws -> Bool {
-    let names = proxy.record { run in
-      run.topology.queues.filter { $0.exists && ($0.hasConsumer || $0.deadLetterExchange != nil) }
-        .map(\.plan.name)
-    }
-    guard let inspected = system as? any QueueInspection else { return false }
-    let patience = LivenessPlan(plan).progressDeadline
-    let end = ContinuousClock.now + plan.deadlines.drain * LivenessPlan.drainExtension
-    var (lowest, lowestAt, emptyPolls) = (Int.max, ContinuousClock.now, 0)
-    while ContinuousClock.now < min(end, lowestAt + patience) {
-      try await Task.sleep(for: .milliseconds(250))
-      poll()
-      var backlog: Int?
-      for node in serving.withLock({ $0 }) where backlog == nil {
-        guard let states = try? await inspected.queueStates(names, on: node),
-          states.allSatisfy({ $0.ready != nil })
-        else { continue }
-        backlog = states.reduce(0) { $0 + ($1.ready ?? 0) + ($1.unacknowledged ?? 0) }
-      }
-      // A message may be between two queues, or still be handled after an early ack.
-      emptyPolls = backlog == 0 ? emptyPolls + 1 : 0
-      if emptyPolls == 4 { return true }
-      if let backlog, backlog < lowest { (lowest, lowestAt) = (backlog, .now) }
-    }
-    return false
   }
 
   /// Keeps one connection of the drain open until the phase ends.
@@ -256,6 +225,7 @@ package final class ApplicationHost: ApplicationPool {
     proxy.record { $0.phase = .done }
     await commands.stopAll(grace: .zero)
     await proxy.close()
+    work?.close()
     poll()
   }
 
@@ -264,8 +234,12 @@ package final class ApplicationHost: ApplicationPool {
   package var outcome:
     (record: ApplicationRecord, queues: [QueuePlan], clients: [ClientDescription])
   {
-    proxy.record { run in
-      let record = run.record()
+    let work = workRecord
+    return proxy.record { run in
+      var record = run.record()
+      record.work = work
+      let reporting = work?.reportingPrograms ?? []
+      record.findings.removeAll { $0.kind == .neverConnected && reporting.contains($0.program) }
       var queues = run.topology.queues.map(\.plan)
       if let busiest = run.topology.queues.max(by: { $0.confirmed < $1.confirmed }),
         busiest.confirmed >= plan.criteria.minimumConfirmed,
@@ -295,5 +269,11 @@ extension ApplicationHost: ProgramFaults {
 
   package func restore(_ program: Int, after fault: ProgramFault) async throws(SystemFailure) {
     try await commands.restore(program, after: fault)
+  }
+
+  package func fail(atPointsOf fault: Fault) async throws(SystemFailure) -> Int {
+    let patience = LivenessPlan(plan).progressDeadline
+    return try await PointDriver(proxy: proxy, commands: commands, patience: patience)
+      .run(fault.aims(among: application.commands.count))
   }
 }

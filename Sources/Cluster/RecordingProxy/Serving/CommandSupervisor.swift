@@ -34,6 +34,7 @@ final class CommandSupervisor: Sendable {
 
   private let application: ApplicationPlan
   private let proxy: ProxyServer
+  private let work: WorkLog?
   private let processes: ProgramProcesses
   private let directory: String
   private let state = Lock(State())
@@ -41,7 +42,11 @@ final class CommandSupervisor: Sendable {
   private var others: Int { application.commands.count + 1 }
 
   /// The output of the commands goes to files in `directory`.
-  init(_ application: ApplicationPlan, proxy: ProxyServer, token: String, directory: String) {
+  init(
+    _ application: ApplicationPlan, proxy: ProxyServer, work: WorkLog?, token: String,
+    directory: String
+  ) {
+    self.work = work
     self.application = application
     self.proxy = proxy
     self.directory = directory
@@ -108,11 +113,15 @@ final class CommandSupervisor: Sendable {
     ]
   }
 
-  private func start(_ command: String, of owner: Int, log: String) throws -> ProgramProcesses.Group
+  private func start(_ command: String, of owner: Int, log: String, isWatched: Bool = true) throws
+    -> ProgramProcesses.Group
   {
-    try processes.start(
+    let terminal = isWatched ? try work?.terminal(for: log) : nil
+    // A pipe hides the terminal. Elsewhere, unbuffered threads would only mix their lines.
+    return try processes.start(
       command, variables: state.withLock { $0.variables[owner] } ?? [:],
-      output: "\(directory)/\(log).log")
+      output: terminal ?? "\(directory)/\(log).log",
+      isUnbuffered: terminal != nil && command.contains(byte: "|"))
   }
 
   private func start(_ program: Int) throws {
@@ -132,7 +141,14 @@ final class CommandSupervisor: Sendable {
         (batch.map { run.programs[$0] }, run.now, !run.topology.queues.isEmpty)
       }
       let running = programs.filter { (!$0.hasExited || $0.connections > 0) && !$0.isLockedOut }
-      if running.allSatisfy({ $0.connectedAt != nil }) { allConnectedAt = allConnectedAt ?? now }
+      // One that only writes to an outbox never connects.
+      let reporting = work?.record.reportingPrograms ?? []
+      let offline = zip(batch, programs).count {
+        reporting.contains($0) && $1.connectedAt == nil && !$1.hasExited
+      }
+      if running.count(where: { $0.connectedAt == nil }) <= offline {
+        allConnectedAt = allConnectedAt ?? now
+      }
       let hasWaited = hasQueues && now > (allConnectedAt ?? now) + Self.warmUp
       if running.allSatisfy(\.isWorking) || hasWaited || now > deadline { return }
     }
@@ -149,6 +165,7 @@ final class CommandSupervisor: Sendable {
   }
 
   private func lastLine(of log: String) -> String {
+    work?.drain()
     let (host, path) = (LocalHost(), "\(directory)/\(log).log")
     let size = host.files(at: [path]).first??.size ?? 0
     let tail = host.read(path, from: max(0, Int(size) - 2_000), limit: 2_000) ?? []
@@ -158,7 +175,7 @@ final class CommandSupervisor: Sendable {
 
   /// Runs a command to its end. Returns nil if it exits with 0.
   private func run(_ command: String, log: String) async throws -> (status: Int32?, text: String)? {
-    let group = try start(command, of: others, log: log)
+    let group = try start(command, of: others, log: log, isWatched: false)
     let deadline = ContinuousClock.now + Self.commandTimeout
     while processes.status(of: group) == nil, ContinuousClock.now < deadline {
       try await Task.sleep(for: .milliseconds(50))
@@ -178,6 +195,12 @@ final class CommandSupervisor: Sendable {
       guard let status = processes.status(of: helper.group) else { continue }
       state.withLock { $0.helpers.removeAll { $0.group == helper.group } }
       let output = lastLine(of: helper.log)
+      work?.change { record in
+        for index in record.sources.indices
+        where helper.isGenerator || record.sources[index].log == helper.log {
+          record.sources[index].hasEnded = true
+        }
+      }
       proxy.record { run in
         let isLoad = helper.isGenerator || run.programs[others].summary.published > 0
         if isLoad, run.faults != nil { run.hasEndedLoad = true }
@@ -228,7 +251,16 @@ final class CommandSupervisor: Sendable {
   /// A failure proves nothing if Stoat has stopped the programs before the end of their backlog.
   func runChecks(isCutShort: Bool) async throws {
     for (index, command) in application.options.checks.enumerated() {
-      guard let failure = try await run(command, log: "check-\(index + 1)") else { continue }
+      let result = try await run(command, log: "check-\(index + 1)")
+      work?.readFile(of: "check-\(index + 1)")
+      guard let failure = result else {
+        // It may have listed an empty database, which the logs must not overrule.
+        if let record = work?.record, record.hasSilentCheck("check-\(index + 1)") {
+          let text = "\(command) printed nothing; let it print the completed IDs, or a summary"
+          proxy.record { $0.findings.add(.checkInconclusive, of: 0, text) }
+        }
+        continue
+      }
       let hasRun = failure.status.map { !Self.shellErrors.contains($0) } ?? false
       let remark = isCutShort ? "; the programs had not finished their backlog" : ""
       proxy.record {
@@ -243,7 +275,14 @@ final class CommandSupervisor: Sendable {
   }
 }
 
-extension CommandSupervisor: ProgramFaults {
+// MARK: Faults
+
+extension CommandSupervisor {
+  /// Keeps a program from doing anything more before its kill, which takes longer to arrange.
+  func freeze(_ program: Int) {
+    if let group = state.withLock({ $0.groups[program] }) { processes.signal(group, SIGSTOP) }
+  }
+
   func interrupt(_ program: Int, by fault: ProgramFault) async throws(SystemFailure) -> String {
     noteExits()
     let isFree = proxy.record { run in

@@ -9,6 +9,7 @@ final class ProgramProcesses: Sendable {
   typealias Group = Int32
 
   static let grace = Duration.seconds(10)
+  private static let stdbuf = "/usr/bin/stdbuf"
 
   private let host = LocalHost()
   private let token: String
@@ -20,12 +21,21 @@ final class ProgramProcesses: Sendable {
   var all: [Group] { leaders.withLock { $0 } }
 
   /// Runs a shell command in the current directory, with Stoat's environment and `variables`.
-  func start(_ command: String, variables: [String: String], output: String) throws -> Group {
+  /// `isUnbuffered` reaches Python, and filters such as grep.
+  func start(_ command: String, variables: [String: String], output: String, isUnbuffered: Bool)
+    throws -> Group
+  {
     var environment = variables.merging([RunMark.variable: token]) { own, _ in own }
     environment.merge(LocalHost.environment) { own, _ in own }
+    var words = ["/bin/sh", "-c", command]
+    if isUnbuffered {
+      environment["PYTHONUNBUFFERED"] = "1"
+      if access(Self.stdbuf, X_OK) == 0 { words = [Self.stdbuf, "-oL"] + words }
+    }
     let process = try host.spawn(
       Daemon(
-        "/bin/sh", ["-c", command], environment: environment, workingDirectory: ".", output: output)
+        words[0], Array(words.dropFirst()), environment: environment, workingDirectory: ".",
+        output: output)
     )
     leaders.withLock { $0.append(process.pid) }
     return process.pid

@@ -1,4 +1,6 @@
+import Environment
 import Harness
+import Locks
 import NIOCore
 import NIOPosix
 import Operations
@@ -34,7 +36,10 @@ final class ProxyConnection: ChannelInboundHandler {
     if isFromClient, let earlier = opening {
       opening = earlier + bytes
       setReading(client, earlier.count + bytes.count < 8)
-      if earlier.isEmpty { return connect() }
+      if earlier.isEmpty {
+        let isRefused = proxy.record { $0.points.refusesAttempt(of: program, at: $0.now) }
+        return isRefused ? client.close(promise: nil) : connect()
+      }
       if broker == nil { return }
     }
     if !isFromClient, opening.take() != nil { setReading(client, true) }
@@ -45,9 +50,33 @@ final class ProxyConnection: ChannelInboundHandler {
     guard let peer = isFromClient ? broker : client, peer.isActive else { return }
     let output = proxy.recordWithoutFlush { tap.pass(bytes, isFromClient: isFromClient, &$0) }
     if tap.isRefused { return client.close(promise: nil) }
+    let point = tap.filter.fired.take()
+    if point == .killAfterAck { proxy.freeze.withLock { $0 }?(program) }
     // The peer need not wait for the history.
     peer.writeAndFlush(peer.allocator.buffer(bytes: output), promise: nil)
+    if tap.filter.hasPendingNack {
+      let nack = proxy.recordWithoutFlush { tap.takeNack(&$0) }
+      client.writeAndFlush(client.allocator.buffer(bytes: nack), promise: nil)
+    }
+    if let point { follow(point) }
     proxy.flush()
+  }
+
+  /// What a protocol point does after its frame.
+  private func follow(_ point: ProtocolPoint) {
+    let (proxy, program, broker) = (proxy, program, broker)
+    switch point {
+    case .nackPublish: break
+    case .killAfterDelivery:
+      let handling = proxy.recordWithoutFlush { $0.programs[program].handling.lastWait }
+      client.eventLoop.scheduleTask(in: TimeAmount(min(handling / 3, PointDriver.silence / 2))) {
+        proxy.freeze.withLock { $0 }?(program)
+      }
+    default:
+      // A kill closes the connection sooner.
+      let silence = point.kills ? .seconds(5) : PointDriver.silence
+      client.eventLoop.scheduleTask(in: TimeAmount(silence)) { broker?.close(promise: nil) }
+    }
   }
 
   private func connect() {

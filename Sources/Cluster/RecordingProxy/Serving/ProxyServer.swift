@@ -17,6 +17,8 @@ final class ProxyServer: Sendable {
   let endpoint: @Sendable (NodeID) -> Endpoint
   /// The nodes that the monitor has last seen down; a balancing port tries them last.
   let downNodes = Lock<Set<NodeID>>([])
+  /// Stops the processes of a program; set while protocol points fire.
+  let freeze = Lock<(@Sendable (Int) -> Void)?>(nil)
   /// The nodes that faults will hit; a balancing port tries them first.
   private let preferred: [NodeID]
   private let clock: MonotonicClock

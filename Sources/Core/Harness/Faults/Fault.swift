@@ -81,6 +81,8 @@ package enum Fault: Hashable, Sendable {
   case atCall(FailpointAction, FaultTarget, ErlangFunction, FaultOptions)
   /// Make the target's replicas of quorum queues write a checkpoint.
   case checkpoint(FaultTarget)
+  /// Fail one program of an application, or all, at protocol points.
+  case protocolFaults(number: Int?, FaultOptions)
 
   /// The name in plans, histories and reports.
   package var name: String { kind.rawValue }
@@ -100,7 +102,7 @@ package enum Fault: Hashable, Sendable {
     case .powerLoss(_, let options), .slowDisk(_, let options), .diskError(_, let options),
       .clockJump(_, let options), .clockStrobe(_, let options), .corruptFile(_, let options),
       .wipe(_, let options), .resetLinks(_, let options), .program(_, _, let options),
-      .atCall(_, _, _, let options):
+      .atCall(_, _, _, let options), .protocolFaults(_, let options):
       options
     default: FaultOptions()
     }
@@ -151,6 +153,7 @@ package enum Fault: Hashable, Sendable {
     case .program(.kill, let number, _): (.killProgram, nil, .program(number))
     case .program(.stop, let number, _): (.stopProgram, nil, .program(number))
     case .program(.pause, let number, _): (.pauseProgram, nil, .program(number))
+    case .protocolFaults(let number, _): (.protocolFaults, nil, number.map { .program($0) })
     case .checkpoint(let target): (.checkpoint, target, nil)
     case .crash(let process, let target): (process.fault, target, nil)
     case .atCall(let action, let target, let function, _):

@@ -7,6 +7,8 @@ package struct FaultForm: Sendable {
   package var aim: FaultAim
   /// What it takes besides a target.
   package var parameter: FaultParameter.Kind?
+  /// Whether a step has to give that.
+  package var requiresParameter = true
   /// The fewest nodes with which it can be carried out, whatever its target.
   package var fewestNodes = 1
   /// The kinds of queue that it needs, besides those that a step names.
@@ -108,9 +110,6 @@ package enum FaultParameter: Hashable, Sendable {
     case program
     /// The function at whose call a failpoint acts.
     case function
-
-    /// Whether it has to be there.
-    package var isRequired: Bool { self != .step }
   }
 
   /// What kind of parameter it is.
@@ -175,7 +174,9 @@ extension FaultForm {
 
   /// What undoes one step, or all.
   static func healing(_ make: @escaping @Sendable (FaultID?) -> Fault) -> FaultForm {
-    FaultForm(aim: .nobody, parameter: .step, isRestoring: true, tries: []) { _, parameter, _ in
+    FaultForm(
+      aim: .nobody, parameter: .step, requiresParameter: false, isRestoring: true, tries: []
+    ) { _, parameter, _ in
       switch parameter {
       case nil: make(nil)
       case .step(let step): make(step)
@@ -227,6 +228,17 @@ extension FaultForm {
       return .program(fault, number: number, options)
     }
     return form.option(.downtime).with(.interruptsProgram)
+  }
+
+  /// The faults at protocol points, of one program or of all.
+  static var atProtocolPoints: FaultForm {
+    let form = FaultForm(
+      aim: .nobody, parameter: .program, requiresParameter: false, tries: [.lostClients]
+    ) { _, parameter, options in
+      if case .program(let number)? = parameter { return .protocolFaults(number: number, options) }
+      return parameter == nil ? .protocolFaults(number: nil, options) : nil
+    }
+    return form.option(.points).with(.interruptsProgram)
   }
 
   /// A failpoint on one node.

@@ -119,6 +119,8 @@ package enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case killAtCall = "kill-at-call"
   /// The replicas of quorum queues write a checkpoint.
   case checkpoint
+  /// The programs of an application fail at single steps of the protocol.
+  case protocolFaults = "protocol-faults"
 }
 
 extension FaultKind {
@@ -180,6 +182,7 @@ extension FaultKind {
       .atCall(.crash, tries: .processCrashes).with(.killsErlangProcess, .stopsReplicas)
     case .killAtCall: .atCall(.kill, endedBy: .start, tries: .kills).with(.killsProcess)
     case .checkpoint: .checkpoint
+    case .protocolFaults: .atProtocolPoints
     }
   }
 
@@ -202,8 +205,7 @@ extension FaultKind {
     case .bridge: "Makes the target the only link between two halves"
     case .ring: "Gives each node a different majority"
     case .oneWay:
-      "Blocks the target's outgoing traffic; the reverse direction stalls after 0.2 s, as "
-        + "TCP would"
+      "Blocks the target's outgoing traffic; the reverse direction stalls after 0.2 s, as TCP would"
     case .oneWayStream: "Like `one-way`, but the reverse direction flows, which needs a proxy"
     case .cutClients: "Partitions the target from its clients"
     case .slowLinks:
@@ -264,6 +266,7 @@ extension FaultKind {
     case .crashAtCall: "Kills the first process that calls `function` within `timeout`"
     case .killAtCall: "Suspends the first caller of `function`, and sends SIGKILL to its node"
     case .checkpoint: "Makes quorum queues prepare a snapshot, and rolls the log over; RabbitMQ 4"
+    case .protocolFaults: "Fails each program of `--app`, or one `program`, at protocol `points`"
     }
   }
 }

@@ -64,7 +64,7 @@ private struct StepCodec {
     if form.aim != .nobody { _ = try field.reader?.object("target") }
     let target = try field("target", \.fault.target, .optional(target), omitting: nil)
     let parameter = try form.parameter.flatMap { type -> FaultParameter? in
-      if type.isRequired { _ = try field.reader?.member(type.rawValue) }
+      if form.requiresParameter { _ = try field.reader?.member(type.rawValue) }
       return try field(type.rawValue, \.fault.parameter, .optional(codec(type)), omitting: nil)
     }
     var options = FaultOptions()

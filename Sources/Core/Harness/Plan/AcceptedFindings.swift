@@ -8,6 +8,12 @@ extension ApplicationOptions {
     "unroutable", "declares-classic",
   ]
 
+  /// The findings that need version 4.
+  static let workFindings = [
+    "never-completed", "completed-twice", "stopped-promising", "promised-twice",
+    "unknown-completion", "point-missed",
+  ]
+
   /// Every finding that can keep a run from passing, unless it may be the broker's fault or means
   /// that the application was not recorded.
   package static let acceptableFindings =
@@ -16,7 +22,7 @@ extension ApplicationOptions {
       "lost-in-dead-lettering", "never-consumed", "never-reconnected", "never-consumed-again",
       "stalled", "exited", "check-failed", "starved", "check-inconclusive", "never-connected",
       "untouched", "helper-failed", "unknown-outcome", "unknown-recovery", "unknown-handling",
-    ]
+    ] + workFindings
 
   /// The number of the program, if an entry has one, and the rest of the entry.
   package static func parts(ofAccepted text: String) -> (program: Int?, finding: String) {

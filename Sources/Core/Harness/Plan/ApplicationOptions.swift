@@ -10,6 +10,10 @@ package struct ApplicationOptions: Hashable, Sendable, JSONRecord {
   package var generators: [String] = []
   /// Shell commands that run after the programs, and whose exit codes count.
   package var checks: [String] = []
+  /// Picks the IDs of accepted work from the output of the commands.
+  package var promisedPattern: String?
+  /// Each must pick every promised ID once.
+  package var completedPatterns: [String] = []
   /// Whether each program starts only once the previous one uses a queue.
   package var startsInOrder = false
   /// The findings that do not fail a run, in their `canonical` form.
@@ -19,9 +23,11 @@ package struct ApplicationOptions: Hashable, Sendable, JSONRecord {
 
   package var commands: [String] { setup + helpers + generators + checks }
 
-  /// Whether version 2 of the plan can store them.
-  var fitsVersion2: Bool {
-    generators.isEmpty && accepted.allSatisfy(Self.firstAcceptableFindings.contains)
+  /// The earliest version of the plan that can store them.
+  var version: Int {
+    let findings = accepted.map { Self.parts(ofAccepted: $0).finding }
+    if promisedPattern != nil || findings.contains(where: Self.workFindings.contains) { return 4 }
+    return generators.isEmpty && accepted.allSatisfy(Self.firstAcceptableFindings.contains) ? 2 : 3
   }
 
   /// These options with each one replaced that `other` sets.
@@ -31,6 +37,8 @@ package struct ApplicationOptions: Hashable, Sendable, JSONRecord {
     if !other.helpers.isEmpty { merged.helpers = other.helpers }
     if !other.generators.isEmpty { merged.generators = other.generators }
     if !other.checks.isEmpty { merged.checks = other.checks }
+    merged.promisedPattern = other.promisedPattern ?? promisedPattern
+    if !other.completedPatterns.isEmpty { merged.completedPatterns = other.completedPatterns }
     if !other.accepted.isEmpty { merged.accepted = other.accepted }
     if other.startsInOrder { merged.startsInOrder = true }
     return merged
@@ -45,6 +53,10 @@ package struct ApplicationOptions: Hashable, Sendable, JSONRecord {
     options.helpers = try field("helpers", \.helpers, .list(.string))
     options.generators = try field("generators", \.generators, .list(.string), omitting: [])
     options.checks = try field("checks", \.checks, .list(.string))
+    options.promisedPattern = try field(
+      "promised_id", \.promisedPattern, .optional(.string), omitting: nil)
+    options.completedPatterns = try field(
+      "completed_id", \.completedPatterns, .list(.string), omitting: [])
     options.startsInOrder = try field("start_in_order", \.startsInOrder, .bool)
     options.accepted = try field("accepted", \.accepted, .list(finding))
     return options

@@ -30,13 +30,13 @@ package struct ApplicationPlan: Hashable, Sendable, JSONRecord {
   /// The earliest version that suffices is written, so that plans keep their digests.
   package static let codec: JSONCodec<Self> = JSONCodec { plan in
     let isPlain = plan == Self(commands: plan.commands, kind: plan.kind)
-    return formats[isPlain ? 0 : plan.options.fitsVersion2 ? 1 : 2].write(plan)
+    return formats[isPlain ? 0 : plan.options.version - 1].write(plan)
   } read: { reader in
     let version = reader.value["version"]
-    return try formats[version == 1 ? 0 : version == 2 ? 1 : 2].read(reader)
+    return try formats[version == 1 ? 0 : version == 2 ? 1 : version == 3 ? 2 : 3].read(reader)
   }
 
-  private static let formats = [1, 2, 3].map(format)
+  private static let formats = [1, 2, 3, 4].map(format)
 
   private static func format(version: Int64) -> JSONCodec<Self> {
     .object(StoredFormat("stoat-application-plan", version: version), isStrict: true) { field in

@@ -82,6 +82,7 @@ extension ActiveStep {
       SkewClocks(step: self, skew: fault.clockSkew ?? ClockSkew())
     case .program(let fault, let number, _):
       InterruptProgram(step: self, fault: fault, number: number)
+    case .protocolFaults: FailAtProtocolPoints(step: self)
     case .crash(let process, _): CrashProcess(step: self, process: process)
     case .atCall: ActAtCall(step: self)
     case .checkpoint: Checkpoint(step: self)

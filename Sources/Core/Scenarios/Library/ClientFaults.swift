@@ -38,14 +38,15 @@ extension ScenarioLibrary {
   /// Every connection meets each of its faults, wherever it goes.
   static let application = """
     name: application
-    summary: For --app. Reset and silence every connection, and restart each node.
+    summary: For --app. Fail each program at every protocol point, and restart each node.
     nodes: 3
     tail: 8s
     steps:
       - at: 5s
-        fault: reset-clients
-        target: all
-      - after: 6s
+        fault: protocol-faults
+      - when: step 0 proved
+        delay: 1s
+        within: 30m
         fault: cut-clients
         target: all
       - after: 4s
@@ -58,12 +59,12 @@ extension ScenarioLibrary {
         target: n1
       - when: step 4 proved
         delay: 4s
-        within: 120s
+        within: 32m
         fault: restart
         target: n2
       - when: step 5 proved
         delay: 4s
-        within: 120s
+        within: 32m
         fault: restart
         target: n3
     """

@@ -38,6 +38,7 @@ enum DocumentedExcuses {
     (
       .connection, "reset-clients cut-clients crash-channel kill-program stop-program pause-program"
     ),
+    (.connection, "protocol-faults"),
     (.replica, "crash-leader crash-member crash-log-writer crash-segment-writer"),
     (.replica, "transfer-leader add-member remove-member"),
     (.otherReplica, "crash-stream-writer crash-coordinator set-mirroring"),

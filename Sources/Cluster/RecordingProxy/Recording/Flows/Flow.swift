@@ -1,4 +1,3 @@
-import AMQP
 import Environment
 import Operations
 
@@ -9,34 +8,6 @@ struct Flow {
     /// Reply, exclusive and other queues that are not followed, by the exchange that feeds them.
     /// Their names change with each connection.
     case temporary(exchange: String)
-    /// The part of an exchange's messages that has one routing key.
-    case routingKey(exchange: String, key: String)
-    /// The part that matches one binding of a temporary queue.
-    case pattern(BindingPattern)
-
-    /// Whether it is only a part of another flow.
-    var isPart: Bool {
-      switch self {
-      case .queue, .temporary: false
-      case .routingKey, .pattern: true
-      }
-    }
-  }
-
-  /// How a message was published.
-  struct Route {
-    var exchange = ""
-    var key = ""
-    var headers: FieldTable?
-
-    /// Nil for the default exchange: reply queues have no lasting key.
-    var byKey: Destination? { exchange.isEmpty ? nil : .routingKey(exchange: exchange, key: key) }
-
-    /// What a message for temporary queues counts for.
-    func temporaries(among patterns: [BindingPattern]) -> [Destination] {
-      [.temporary(exchange: exchange)] + (byKey.map { [$0] } ?? [])
-        + patterns.filter { $0.matches(self) }.uniqued().map(Destination.pattern)
-    }
   }
 
   struct Key: Hashable {
@@ -100,13 +71,6 @@ struct Flow {
     }
     return pace.before.isSteady(until: faults.first)
       && (!pace.after(faults).isSustained || isSilent)
-  }
-
-  /// Whether it has less than a tenth of its steady rate, or half if it consumes.
-  func hasSlowed(at now: Instant, _ faults: FaultPeriod) -> Bool {
-    pace.before.isSteady(until: faults.first)
-      && pace.after(faults).rate(until: now) * (key.isPublishing ? 10 : 2)
-        < pace.before.rate(until: faults.first)
   }
 
   /// How many channels worked steadily before the faults, and how many do now; nil unless the

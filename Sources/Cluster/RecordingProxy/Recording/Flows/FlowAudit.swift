@@ -12,9 +12,6 @@ struct FlowAudit {
   /// A program may back off for so long between two errors.
   private static let errorPause = Duration.seconds(10)
 
-  /// A routing key that was used less often may belong to one order or user.
-  private static let minUsesOfKey = 10
-
   private let run: Recording
   private let program: ProgramWatch
   private let faults: FaultPeriod
@@ -59,7 +56,6 @@ struct FlowAudit {
   private func trouble(with flow: Flow) -> Trouble? {
     if case .queue(let queue) = flow.key.destination, !run.topology[queue].exists { return nil }
     if flow.isUnbound { return nil }
-    if flow.key.destination.isPart, flow.key.isPublishing { return trouble(withPart: flow) }
     guard flow.hasStopped(at: run.now, faults) else { return trouble(withRunning: flow) }
     guard let found = flow.key.isPublishing ? judge(publishing: flow) : judge(consuming: flow)
     else { return nil }
@@ -69,16 +65,6 @@ struct FlowAudit {
       kind: kind, since: max(flow.pace.last, faults.last),
       text: "\(words(for: flow)), and stopped at \(flow.pace.last.inSeconds)",
       cause: isOfQueue || kind == .unknownRecovery ? nil : .staleQueue)
-  }
-
-  /// Only a publisher with a fixed set of routing keys is expected to use each of them again.
-  private func trouble(withPart flow: Flow) -> Trouble? {
-    guard case .routingKey = flow.key.destination, !program.flows.changesRoutingKeys,
-      !run.hasEndedLoad, flow.pace.before.count >= Self.minUsesOfKey,
-      flow.pace.before.isSteady(until: faults.first), flow.pace.after(faults).count == 0,
-      !endedWithInput(flow)
-    else { return nil }
-    return Trouble(kind: .unknownRecovery, since: faults.last, text: words(for: flow))
   }
 
   private func trouble(withRunning flow: Flow) -> Trouble? {
@@ -96,43 +82,7 @@ struct FlowAudit {
       let text = "it subscribed again at \(since.inSeconds), and has acked nothing since"
       return Trouble(kind: .unknownRecovery, since: since, text: text)
     }
-    if let input = divertedInput(of: flow) {
-      let text = "it now passes on nearly every message: \(words(for: input)); \(words(for: flow))"
-      return Trouble(kind: .unknownRecovery, since: faults.last, text: text)
-    }
-    guard flow.hasSlowed(at: run.now, faults), !run.hasEndedLoad, !followsInput(flow) else {
-      return nil
-    }
-    return Trouble(kind: .unknownRecovery, since: faults.last, text: words(for: flow))
-  }
-
-  /// The input that a program used to finish and now passes on, as to a retry or an error queue.
-  private func divertedInput(of flow: Flow) -> Flow? {
-    let after = flow.pace.after(faults)
-    guard flow.key.isPublishing, case .queue = flow.key.destination, after.isSteady(until: run.now)
-    else { return nil }
-    return program.flows.flows.first { input in
-      guard !input.key.isPublishing, case .queue = input.key.destination else { return false }
-      let later = input.pace.after(faults)
-      return input.pace.before.isSteady(until: faults.first) && later.isSustained
-        && flow.pace.before.count * 10 < input.pace.before.count
-        && after.count * 10 >= later.count * 9 && after.count * 9 <= later.count * 10
-    }
-  }
-
-  /// Whether a flow has slowed only because it gets less to do.
-  private func followsInput(_ flow: Flow) -> Bool {
-    if flow.key.isPublishing {
-      return program.flows.flows.contains {
-        !$0.key.isPublishing && $0.hasSlowed(at: run.now, faults)
-      }
-    }
-    func rate(of key: Flow.Key) -> Double {
-      run.programs.compactMap { $0.flows[key]?.pace.after(faults).rate(until: run.now) }.reduce(
-        0, +)
-    }
-    guard case .queue = flow.key.destination else { return true }
-    return rate(of: flow.key) * 2 >= rate(of: .publishing(to: flow.key.destination))
+    return nil
   }
 
   /// The consuming flows that stopped together with a publishing flow of the same program.
@@ -197,7 +147,6 @@ struct FlowAudit {
       if isFed {
         return program.flows.hasLostTemporaryQueue ? .neverConsumedAgain : .unknownRecovery
       }
-      if flow.key.destination.isPart { return nil }
       let hasFinished = !sources.isEmpty && (sources.allSatisfy(\.1) || run.hasEndedLoad)
       return hasFinished ? nil : .unknownRecovery
     }
@@ -217,9 +166,6 @@ struct FlowAudit {
       switch flow.key.destination {
       case .queue(let queue): run.topology[queue].plan.name
       case .temporary(exchange: ""): "reply queues"
-      case .routingKey(let exchange, let key):
-        "the exchange \"\(exchange)\" with the routing key \"\(key)\""
-      case .pattern(let pattern): "the exchange \"\(pattern.exchange)\" with \(pattern.words)"
       case .temporary(let exchange): "temporary queues of the exchange \"\(exchange)\""
       }
     return "it \(flow.key.isPublishing ? "published to" : "consumed from") \(destination) at "

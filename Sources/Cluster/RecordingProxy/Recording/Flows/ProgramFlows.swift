@@ -14,7 +14,6 @@ struct ProgramFlows {
   }
 
   private static let maxFlows = 1_000
-  private static let maxPatterns = 50
   /// A standby asks for its queue at least this often.
   private static let pollInterval = Duration.seconds(10)
 
@@ -23,10 +22,6 @@ struct ProgramFlows {
   private(set) var errors: [Errors] = []
   /// Whether a subscription to a temporary queue has ended in a way that the program could see.
   private(set) var hasLostTemporaryQueue = false
-  /// Those that it has ever bound.
-  private(set) var patterns: [BindingPattern] = []
-  /// Whether it has published with a routing key that it had not used before the first fault.
-  private(set) var changesRoutingKeys = false
   /// The answers that another connection has an exclusive queue.
   var lockRefusals = Pace()
   private var places: [Flow.Key: Int] = [:]
@@ -38,34 +33,17 @@ struct ProgramFlows {
   mutating func add(
     _ key: Flow.Key, on channel: SessionID? = nil, at now: Instant, _ faults: FaultPeriod?
   ) {
-    // Routing keys may never repeat, and must leave room for the other flows.
     if let place = places[key] { return flows[place].add(on: channel, at: now, faults) }
-    let isByKey = if case .routingKey = key.destination { true } else { false }
-    if isByKey, key.isPublishing, faults != nil { changesRoutingKeys = true }
-    guard flows.count < (isByKey ? Self.maxFlows / 2 : Self.maxFlows) else { return }
+    guard flows.count < Self.maxFlows else { return }
     places[key] = flows.count
     flows.append(Flow(key))
     flows[flows.count - 1].add(on: channel, at: now, faults)
   }
 
-  mutating func bind(_ pattern: BindingPattern) {
-    if patterns.count < Self.maxPatterns, !patterns.contains(pattern) { patterns.append(pattern) }
-  }
-
-  /// The program no longer wants these messages. `pattern` is nil if `key` identifies the binding.
-  mutating func unbind(_ pattern: BindingPattern?, key: String, from exchange: String) {
-    for place in flows.indices where !flows[place].key.isPublishing {
-      let isAffected =
-        switch flows[place].key.destination {
-        case .queue: false
-        case .temporary(let own): own == exchange
-        case .pattern(let own): own == pattern
-        case .routingKey(let own, let ownKey):
-          pattern?.matches(Flow.Route(exchange: own, key: ownKey))
-            ?? (own == exchange && ownKey == key)
-        }
-      if isAffected { flows[place].isUnbound = true }
-    }
+  /// The program may no longer want the messages of this exchange.
+  mutating func unbind(from exchange: String) {
+    guard let place = places[.consuming(from: .temporary(exchange: exchange))] else { return }
+    flows[place].isUnbound = true
   }
 
   mutating func add(_ notice: CloseNotice, text: String, at now: Instant, _ faults: FaultPeriod?) {

@@ -6,7 +6,7 @@ import Operations
 struct TemporaryDeliveries {
   private struct Unacked: UnackedDelivery {
     let tag: UInt64
-    let destinations: [Flow.Destination]
+    let exchange: String
     let subscription: SessionID?
   }
 
@@ -14,11 +14,9 @@ struct TemporaryDeliveries {
 
   private var unacked: Deque<Unacked> = []
 
-  mutating func receive(
-    _ tag: UInt64, for destinations: [Flow.Destination], on subscription: SessionID?
-  ) {
+  mutating func receive(_ tag: UInt64, through exchange: String, on subscription: SessionID?) {
     if unacked.count == Self.maxUnacked { unacked.removeFirst() }
-    unacked.append(Unacked(tag: tag, destinations: destinations, subscription: subscription))
+    unacked.append(Unacked(tag: tag, exchange: exchange, subscription: subscription))
   }
 
   mutating func settle(
@@ -26,9 +24,8 @@ struct TemporaryDeliveries {
   ) {
     let settled = unacked.settled(by: tag, multiple: multiple)
     for delivery in unacked[settled] where kind == .ack {
-      for destination in delivery.destinations {
-        run.count(.consuming(from: destination), of: program, on: delivery.subscription)
-      }
+      let key = Flow.Key.consuming(from: .temporary(exchange: delivery.exchange))
+      run.count(key, of: program, on: delivery.subscription)
     }
     unacked.removeSubrange(settled)
   }

@@ -20,3 +20,14 @@ struct InterruptProgram: FaultAction {
     return { VerificationResult(true, observed) }
   }
 }
+
+/// `protocol-faults`. The findings of the application name the points that it has missed.
+struct FailAtProtocolPoints: FaultAction {
+  let step: ActiveStep
+
+  func inject(on _: [NodeID]) async throws(SystemFailure) -> Verification {
+    let count = try await cluster.programs?.fail(atPointsOf: step.fault)
+    let observed = count.map { "protocol points fired: \($0)" } ?? "this run has no programs"
+    return { VerificationResult(true, observed) }
+  }
+}
