@@ -57,7 +57,7 @@ import Testing
     try talk.publish("first")
     if point == .loseConfirm { try talk.confirmAll() }
     talk.loseConnection()
-    talk.run.points.strike = nil
+    talk.run.points.firing = nil
     try talk.connect()
     try talk.publishOrder()
     talk.wait(60)

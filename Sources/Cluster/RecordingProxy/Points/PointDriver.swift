@@ -21,7 +21,7 @@ struct PointDriver {
     proxy.freeze.withLock { [commands] in $0 = { commands.freeze($0) } }
     defer {
       proxy.freeze.withLock { $0 = nil }
-      proxy.record { ($0.points.armed, $0.points.strike) = ([], nil) }
+      proxy.record { ($0.points.armed, $0.points.firing) = ([], nil) }
     }
     commands.noteExits()
     proxy.record { run in
@@ -31,18 +31,18 @@ struct PointDriver {
     var (pending, count) = (aims, 0)
     while let due = arm(among: pending) {
       _ = await wait { run in
-        run.points.strike != nil || due.allSatisfy { run.programs[$0.program].hasExited }
+        run.points.firing != nil || due.allSatisfy { run.programs[$0.program].hasExited }
       }
       let fired = proxy.record { run in
         run.points.armed = []
-        return run.points.strike?.aim
+        return run.points.firing?.aim
       }
       guard let fired else {
         // Their other points wait for the same kind of traffic, and would take as long.
         pending.removeAll { aim in due.contains { $0.waitsLike(aim) } }
         continue
       }
-      if proxy.record({ $0.points.strike?.isFirstOfTwo != true }) {
+      if proxy.record({ $0.points.firing?.isFirstOfTwo != true }) {
         pending.removeAll { $0 == fired }
       }
       count += 1
@@ -58,7 +58,7 @@ struct PointDriver {
     proxy.record { run in
       let open = pending.filter { run.points.applies($0) && !run.programs[$0.program].hasExited }
       guard let point = open.first?.point, !isOver(run) else { return nil }
-      (run.points.armed, run.points.strike) = (open.filter { $0.point == point }, nil)
+      (run.points.armed, run.points.firing) = (open.filter { $0.point == point }, nil)
       return run.points.armed
     }
   }
@@ -72,7 +72,7 @@ struct PointDriver {
     if await !wait(for: .seconds(1), until: { $0.programs[aim.program].connections == 0 }) {
       proxy.record { $0.points.reached[aim] = nil }
     }
-    proxy.record { $0.points.strike?.lastWork = .zero }
+    proxy.record { $0.points.firing?.lastWork = .zero }
     try await commands.restore(aim.program, after: .kill)
   }
 
@@ -80,17 +80,17 @@ struct PointDriver {
   private func awaitRecovery(from aim: PointProgress.Aim) async -> Bool {
     _ = await wait { run in
       let program = run.programs[aim.program]
-      guard let strike = run.points.strike, !program.hasExited else { return true }
+      guard let firing = run.points.firing, !program.hasExited else { return true }
       let connectedAt = program.connectedAt ?? .zero
-      if aim.point == .nackPublish { return strike.lastWork > strike.at }
-      return connectedAt > strike.at && strike.lastWork > connectedAt
+      if aim.point == .nackPublish { return firing.lastWork > firing.at }
+      return connectedAt > firing.at && firing.lastWork > connectedAt
     }
     return proxy.record { run in
-      guard let strike = run.points.strike else { return false }
-      let hasWorked = strike.lastWork > strike.at
+      guard let firing = run.points.firing else { return false }
+      let hasWorked = firing.lastWork > firing.at
       // It has resumed without a new declaration or connection.
-      if hasWorked, strike.awaitsReconnect { run.points.exempt.insert(aim) }
-      run.points.strike = nil
+      if hasWorked, firing.awaitsReconnect { run.points.exempt.insert(aim) }
+      run.points.firing = nil
       return hasWorked || run.programs[aim.program].hasExited
     }
   }

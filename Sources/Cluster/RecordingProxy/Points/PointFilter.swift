@@ -52,7 +52,7 @@ struct PointFilter {
         (withholding, pendingNack) = (number, (number, tag))
         return lost
       }
-      isSilent = point != .killAfterDelivery && run.points.strike?.isFirstOfTwo == false
+      isSilent = point != .killAfterDelivery && run.points.firing?.isFirstOfTwo == false
       if isSilent { return lost }
     }
     return isFromClient ? .pass : renumbered(method, on: number)

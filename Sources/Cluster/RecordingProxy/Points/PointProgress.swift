@@ -34,7 +34,7 @@ struct PointProgress {
   }
 
   /// The point that has fired last.
-  struct Strike {
+  struct Firing {
     let aim: Aim
     let at: Instant
     /// Whether it has lost a connection, and acts again when the program reconnects.
@@ -53,7 +53,7 @@ struct PointProgress {
   var planned: [Aim] = []
   /// The first of them that a frame meets fires.
   var armed: [Aim] = []
-  var strike: Strike?
+  var firing: Firing?
   /// The points that have turned out not to apply.
   var exempt: Set<Aim> = []
   var reached: [Aim: Instant] = [:]
@@ -73,10 +73,10 @@ struct PointProgress {
     -> ProtocolPoint?
   {
     if step == .setup {
-      guard let aim = strike?.aim, aim.program == program, aim.point == .resetDeclare,
-        strike?.awaitsReconnect == true
+      guard let aim = firing?.aim, aim.program == program, aim.point == .resetDeclare,
+        firing?.awaitsReconnect == true
       else { return nil }
-      strike = Strike(aim: aim, at: now, awaitsReconnect: false)
+      firing = Firing(aim: aim, at: now, awaitsReconnect: false)
       reached[aim] = reached[aim] ?? now
       return aim.point
     }
@@ -91,33 +91,33 @@ struct PointProgress {
     else { return nil }
     armed = []
     let awaitsReconnect = aim.point == .resetDeclare || aim.point == .refuseConnections
-    strike = Strike(aim: aim, at: now, awaitsReconnect: awaitsReconnect)
+    firing = Firing(aim: aim, at: now, awaitsReconnect: awaitsReconnect)
     let isFirstOfTwo = aim.point == .killAfterAck && halfDone.remove(aim) == nil
     if isFirstOfTwo { halfDone.insert(aim) }
-    strike?.isFirstOfTwo = isFirstOfTwo
+    firing?.isFirstOfTwo = isFirstOfTwo
     if !awaitsReconnect, !isFirstOfTwo { reached[aim] = reached[aim] ?? now }
     return aim.point
   }
 
   mutating func noteWork(of program: Int, at now: Instant) {
-    if strike?.aim.program == program { strike?.lastWork = now }
+    if firing?.aim.program == program { firing?.lastWork = now }
   }
 
   /// Whether the program cannot reach the broker now.
   func isRefusing(_ program: Int, at now: Instant) -> Bool {
-    guard let strike, strike.aim == Aim(point: .refuseConnections, program: program) else {
+    guard let firing, firing.aim == Aim(point: .refuseConnections, program: program) else {
       return false
     }
-    return strike.awaitsReconnect || now < strike.refusesUntil
+    return firing.awaitsReconnect || now < firing.refusesUntil
   }
 
   /// Whether a new connection is refused. The time counts from the first attempt, so that no delay
   /// between attempts can miss it.
   mutating func refusesAttempt(of program: Int, at now: Instant) -> Bool {
-    guard isRefusing(program, at: now), let aim = strike?.aim else { return false }
-    if strike?.awaitsReconnect == true {
-      strike = Strike(aim: aim, at: now, awaitsReconnect: false)
-      strike?.refusesUntil = now + Self.refusalTime
+    guard isRefusing(program, at: now), let aim = firing?.aim else { return false }
+    if firing?.awaitsReconnect == true {
+      firing = Firing(aim: aim, at: now, awaitsReconnect: false)
+      firing?.refusesUntil = now + Self.refusalTime
       reached[aim] = reached[aim] ?? now
     }
     return true
