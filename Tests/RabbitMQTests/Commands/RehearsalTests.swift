@@ -44,6 +44,11 @@ private struct RehearsalDirectory {
   @Test func inPlaceLosesNothingAndItsBundleVerifies() async throws {
     let directory = try RehearsalDirectory()
     let target = RehearsalDirectory.hasCondaForge ? "4.2.5" : RehearsalDirectory.source
+    // The script stops before a restart unless the retry queues dead-letter at least once.
+    let policies = try ProjectFiles.text("Tests/Programs/retry-policies.txt")
+    let export = try Paths.text(of: directory.scratch.file("export.json"))
+    try directory.scratch.write(
+      "export.json", export.replacing(#""policies": ["#, with: #""policies": ["# + policies))
     let result = try await directory.stoat(
       "rehearse", "--definitions", "export.json", "--nodes", "1", "--inject", "none", "--backlog",
       "50", "--target-version", target, "--retry-queues", "retry")
@@ -100,6 +105,34 @@ private struct RehearsalDirectory {
     #expect(json.text().contains("not validate these settings: other_plugin.mode."))
     #expect(!(json.text() + result.output + result.errors).contains("TOPSECRET"))
     #expect(try await directory.stoat("verify", path).succeeded)
+  }
+}
+
+@Suite(.needs(.rabbitMQ)) struct RetryQueueRehearsalTests {
+  /// The restart of the node would lose the messages that expire meanwhile.
+  @Test func atMostOnceDeadLetteringStopsTheUpgrade() async throws {
+    let directory = try RehearsalDirectory()
+    try directory.scratch.write(
+      "export.json",
+      """
+      {"rabbit_version": "\(RehearsalDirectory.source)", "queues": [
+        {"name": "work", "vhost": "/"},
+        {"name": "retry", "vhost": "/", "arguments": {"x-message-ttl": 5000,
+          "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "work"}}]}
+      """)
+    let upgrades = RehearsalDirectory.hasCondaForge
+    let result = try await directory.stoat(
+      "rehearse", "--definitions", "export.json", "--nodes", "1", "--inject", "none", "--backlog",
+      "10", "--retry-queues", "retry", "--target-version",
+      upgrades ? "4.2.5" : RehearsalDirectory.source)
+    #expect(result.ending == .exited(upgrades ? 1 : 0), "\(result.output)\(result.errors)")
+    let (path, json) = try directory.record(in: "runs")
+    let log = try Paths.text(of: directory.scratch.file(path + "/run-1/script.log"))
+    // It is named by the first step, and again before the feature flags are enabled.
+    #expect(log.ranges(of: "dead-letters at most once").count == (upgrades ? 2 : 0), "\(log)")
+    #expect(!log.contains("Enabling all feature flags"))
+    let run = try JSONReader(json, path: "").member("runs").array()[0]
+    #expect(run.value["account"]?["total"]?["lost"] == 0)
   }
 }
 

@@ -1,7 +1,7 @@
 -module(stoat_hazards).
 %% Finds the queues that would lose messages through the pause or the conversion itself, however
 %% well their transfer goes.
--export([check/1, check_queues/1, bystanders/1, delay_queues/1, is_consumed/1]).
+-export([check/1, check_queues/1, bystanders/1, delay_queues/1, is_consumed/1, of_restart/1]).
 -import(stoat_command, [text/2, label/1]).
 -import(stoat_record, [fetch/1]).
 
@@ -28,14 +28,18 @@ check_queues(Queues) ->
         lists:flatmap(fun of_queue/1, Queues) ++ outside_senders(Queues) ++ shovel_targets()
         ++ reply_queues(fetch(route))).
 
+%% The policy that a classic queue will have as a quorum queue; empty if it is not converted.
+conversion(Found) ->
+    [Policy || {ok, Policy} <- [maps:find(stoat_broker:name(Found), fetch(converted))],
+               stoat_broker:type(Found) =:= <<"classic">>].
+
 of_queue(Queue) ->
     Found = stoat_broker:lookup(Queue),
     #{total := Total, ready := Ready, dead := Dead} = stoat_broker:depth(Queue),
     Unacked = Total - Ready - Dead,
     HasConsumers = is_consumed(Queue),
     Limit = stoat_broker:length_limit(Found),
-    Conversion = [Policy || {ok, Policy} <- [maps:find(Queue, fetch(converted))],
-                            stoat_broker:type(Found) =:= <<"classic">>],
+    Conversion = conversion(Found),
     [stoat_command:note("may wait: ~ts is nearly full and has no consumers", [label(Queue)])
      || not HasConsumers, stoat_limits:is_nearly_full(Queue)],
     [stoat_command:note("changes: ~ts ignores ~s in its policy, but will obey it as a quorum queue",
@@ -64,6 +68,27 @@ of_queue(Queue) ->
             || #{<<"overflow">> := <<"drop-head">>} <- Conversion, Limit =/= none,
                <<"reject", _/binary>> <- stoat_broker:values(<<"overflow">>, Found)],
     [{{Kind, Queue}, text("~ts ~ts", [label(Queue), Text])} || {Kind, Text} <- Hazards].
+
+%% A quorum queue sends an at-most-once dead letter even if its target cannot take it, as during an
+%% election or the boot of the only node. Messages keep expiring in a queue that nobody consumes.
+of_restart(Found) ->
+    Queue = stoat_broker:name(Found),
+    Has = fun(Key, Value) ->
+        lists:member(Value, stoat_broker:values(Key, Found)
+                            ++ [Later || #{Key := Later} <- conversion(Found)])
+    end,
+    HasTTL = is_integer(stoat_broker:setting(<<"message-ttl">>, Found)),
+    [{{dead_letters_at_restart, Queue},
+      text("~ts dead-letters at most once, so it can lose messages that expire while a node "
+           "restarts; give it the at-least-once strategy, or pause its publishers until it is "
+           "empty and accept this", [label(Queue)])}
+     || stoat_broker:values(<<"dead-letter-exchange">>, Found) =/= [],
+        not (Has(<<"dead-letter-strategy">>, <<"at-least-once">>)
+             andalso Has(<<"overflow">>, <<"reject-publish">>)),
+        case is_consumed(Queue) of
+            true -> HasTTL andalso stoat_broker:members() =:= [node()];
+            false -> HasTTL orelse stoat_broker:total(Queue) > 0
+        end].
 
 %% A temporary queue without bindings can get messages only by name, as replies are sent.
 reply_queues(<<"in-place">>) -> [];
