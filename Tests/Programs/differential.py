@@ -6,9 +6,6 @@
 It fails if a program with a bug passes, even one that the run did not trigger; if a correct one
 fails; or if 10 % of the runs, or more than two in a short series, are unknown. Such runs keep their
 directories.
-
-No protocol point aims at transient messages or at-most-once dead-lettering, which lose work only if
-a node fails at the right moment. Programs with no other bug are counted apart, as fragile.
 """
 
 import json
@@ -39,6 +36,21 @@ FAULTS = {
     "pause-consumer": ["fault: pause-program, program: 2, downtime: 1s"],
     "kill-publisher": ["fault: kill-program, program: 1, downtime: 500ms"],
 }
+RESTARTS = ("kill-consumer", "stop-consumer", "kill-publisher")
+# No protocol point loses a transient message or a dead letter. These steps come first for programs
+# that have such messages: nodes fail while a backlog waits, or while a dead letter is on its way.
+BACKLOG = [
+    "at: 2s, fault: kill-program, program: 2, downtime: 4s",
+    "after: 2s, fault: kill, target: all",
+    "after: 500ms, fault: start, target: all",
+]
+DEAD_LETTER = [
+    "at: 2s, fault: slow-links, target: n1, conditions: {delay: 250ms}",
+    "at: 2s, fault: slow-links, target: n2, conditions: {delay: 250ms}",
+    "when: dead letter sent, from: 6s, within: 1m, fault: kill-host, target: trigger",
+    "after: 1s, fault: heal",
+    "after: 500ms, fault: start, target: step 2",
+]
 # For each choice, the careful values and the careless ones.
 CHOICES = {
     "confirms": ([True], [False]),
@@ -83,17 +95,29 @@ def draw(draws):
     return choices
 
 
+def scenario(choices, fault):
+    steps = []
+    if not choices["persistent"]:
+        steps = BACKLOG
+    elif choices["rejects"] == "first-attempt" and choices["retry"].startswith("at-"):
+        # A consumer with automatic acks rejects nothing.
+        steps = [] if choices["acks"] == "automatic" else DEAD_LETTER
+    groups = [["fault: protocol-faults"], FAULTS[fault]]
+    # A restart after the points would cure a program that they have left broken.
+    for first, *others in groups[::-1] if fault in RESTARTS else groups:
+        delay = "" if steps and "protocol-faults" in steps[-1] else "delay: 3s, "
+        start = f"when: step {len(steps) - 1} proved, {delay}within: 7m" if steps else "at: 2s"
+        steps = [*steps, f"{start}, {first}", *others]
+    listed = ", ".join(f"{{{step}}}" for step in steps)
+    return f"{{name: s, summary: S., net-tick: 2s, tail: 7s, steps: [{listed}]}}"
+
+
 def run(stoat, seed, options):
     draws = random.Random(seed)
     choices = draw(draws)
     fault = draws.choice(sorted(FAULTS))
     directory = Path(tempfile.mkdtemp(prefix=f"stoat-differential-{seed}-"))
-    first, *others = FAULTS[fault]
-    steps = ["at: 2s, fault: protocol-faults", f"when: step 0 proved, within: 5m, {first}", *others]
-    steps = ", ".join(f"{{{step}}}" for step in steps)
-    (directory / "s.yaml").write_text(
-        f"{{name: s, summary: S., net-tick: 2s, tail: 7s, steps: [{steps}]}}"
-    )
+    (directory / "s.yaml").write_text(scenario(choices, fault))
     command = [stoat, "compare", "--quiet", "--scenario", "s.yaml"]
     command += ["--queue-types", "quorum" if choices["persistent"] else "classic"]
     command += ["--accept", "completed-twice"]
@@ -104,9 +128,7 @@ def run(stoat, seed, options):
     result = subprocess.run(
         [*command, *options], cwd=directory, capture_output=True, text=True, check=False
     )
-    retry = choices["retry"].replace("at-most-once", "at-least-once")
-    is_fragile = is_correct(choices | {"persistent": True, "retry": retry})
-    truth = "correct" if is_correct(choices) else "fragile" if is_fragile else "broken"
+    truth = "correct" if is_correct(choices) else "broken"
     verdict = {0: "valid", 1: "invalid", 2: "unknown"}.get(result.returncode, "error")
     is_wrong = (truth, verdict) in [("broken", "valid"), ("correct", "invalid")]
     if is_wrong or verdict in ("unknown", "error"):

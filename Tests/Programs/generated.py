@@ -179,7 +179,7 @@ def keep_working(worker):
                     declare(channel)
                 worker.work(connection, channel, failures)
         except pika.exceptions.AMQPError as error:
-            print(repr(error), flush=True)
+            note(repr(error))
         reaction = choices["publisher" if role == "publish" else "consumer"]
         if reaction in ("hangs", "exits") or (reaction == "loses-a-thread" and worker.thread == 1):
             note("stopped")

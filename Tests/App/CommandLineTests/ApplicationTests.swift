@@ -80,6 +80,26 @@ import Testing
     try await stoat("verify \(run())", exit: 0)
   }
 
+  /// Only the check prints completions, so nothing shows that a promise is open when the load ends.
+  @Test func aResendAfterTheLoadIsAwaited() async throws {
+    try write(
+      """
+      name: late
+      summary: A test.
+      net-tick: 1s
+      tail: 2s
+      promised-id: 'accepted (\\S+)'
+      completed-id: 'done (\\S+)'
+      check: cat done.txt
+      steps: [{at: 2s, fault: protocol-faults, points: [nack-publish]}]
+      """, to: "s.yaml")
+    try await stoat(
+      "compare -q --system embedded --nodes 1 --queue-types quorum --scenario s.yaml --allow-apps",
+      apps: ["retry", "late | tee done.txt >/dev/null"].map {
+        "$ROOT/Tests/Programs/promises.py " + $0
+      }, exit: 0)
+  }
+
   @Test func aCheckThatListsNothingIsNotOverruledByTheLog() async throws {
     try await stoat(
       "compare -q --system embedded --nodes 1 --queue-types quorum --scenario none --load 3s "

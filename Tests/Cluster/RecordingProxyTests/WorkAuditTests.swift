@@ -52,6 +52,16 @@ import Testing
     #expect(found.findings.map(\.kind) == [.unknownCompletion] && !found.isConclusive)
   }
 
+  /// Nine of 37 completions have no promise, which is just under a quarter.
+  @Test func workThatNobodyPromisedHidesNoLoss() {
+    let ids = (21...48).map { "o\($0)" } + (1...9).map { "other\($0)" }
+    #expect(counts(record(promising: Array(21...49), completing: ids)) == ["never-completed": 1])
+    #expect(counts(record(promising: Array(21...48), completing: ids)) == [:])
+    #expect(
+      counts(record(promising: Array(21...48), completing: ids + ["other10"]))
+        == ["unknown-completion": 1])
+  }
+
   @Test(
     arguments: [("3", ["promised-twice": 1]), ("generator-1", [:])] as [(String, [String: Int])])
   func twoProgramsCannotShareAnID(log: String, expected: [String: Int]) {
