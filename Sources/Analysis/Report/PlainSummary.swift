@@ -43,7 +43,7 @@ struct PlainSummary {
 
   /// What one queue type lost; the unit is said once.
   private func clause(about type: QueueTypeResult, unit: inout String) -> String {
-    let name = type.kind.displayName
+    let name = type.name
     guard let confirmed = type.count(.confirmed) else {
       return "\(name) was not measured"
     }
@@ -82,7 +82,7 @@ struct PlainSummary {
       let undecided = type.count(.undecided) ?? 0
       if sure + undecided == 0 { return nil }
       let open = undecided > 0 ? " and \(Readable.count(undecided)) undecided" : ""
-      return "\(type.kind.displayName) \(Readable.count(sure))\(open)"
+      return "\(type.name) \(Readable.count(sure))\(open)"
     }
     if clauses.isEmpty { return "" }
     return "Duplicates without the redelivered flag: \(clauses.joined(separator: "; "))."
@@ -94,7 +94,7 @@ struct PlainSummary {
     let clauses = run.queueTypes.compactMap { type -> String? in
       let outages = type.queues.compactMap { $0.duration(.longestUnavailability) }
       guard let outage = outages.max() else { return nil }
-      let text = "\(type.kind.displayName) \(Readable.duration(outage))"
+      let text = "\(type.name) \(Readable.duration(outage))"
       guard let kept = type.queues.compactMap({ $0.duration(.longestWithoutKept) }).max() else {
         let isLossy = (type.losses?.total ?? 0) > 0
         return text + (isLossy ? " (counting confirms of lost messages)" : "")

@@ -33,7 +33,7 @@ extension RunResult {
     queueTypes.flatMap { type in
       guarantees.compactMap { guarantee -> String? in
         type.exemptions(from: guarantee).map {
-          "\(type.kind.displayName) \(guarantee.rawValue): \($0)"
+          "\(type.name) \(guarantee.rawValue): \($0)"
         }
       }
     }
@@ -43,7 +43,7 @@ extension RunResult {
   var excusedLosses: [String] {
     queueTypes.flatMap { type in
       [Guarantee.atLeastOnce, .deadLetters].compactMap { type.exemptions(from: $0) }.map {
-        "Not counted as lost in \(type.kind.displayName) queues: \($0)."
+        "Not counted as lost in \(type.name) queues: \($0)."
       }
     }
   }

@@ -15,7 +15,7 @@ extension RunResult {
   }
 
   /// One column per queue type.
-  var typeColumns: [DataTable.Column] { kinds.map { .figure($0.displayName) } }
+  var typeColumns: [DataTable.Column] { kinds.map { .figure(name(of: $0)) } }
 
   /// What was tested: the queues, or an application and its queue type.
   var subjectInTitle: String {
@@ -31,7 +31,7 @@ extension RunResult {
     if queues.isEmpty { return "No queues" }
     let isCounted = queues.count > kinds.count
     let words = kinds.map { kind in
-      (isCounted ? "\(Readable.count(queues(of: kind).count)) " : "") + kind.displayName
+      (isCounted ? "\(Readable.count(queues(of: kind).count)) " : "") + name(of: kind)
     }
     return Readable.sentence(Readable.list(words)) + " queues"
   }
@@ -41,7 +41,7 @@ extension RunResult {
   func sentence(_ text: String) -> String {
     let beginsWithName = queues.contains { queue in
       text.hasPrefix(userLabel(of: queue.description) ?? Readable.printable(queue.description.name))
-        && label(of: queue) != queue.kind.displayName
+        && label(of: queue) != name(of: queue.kind)
     }
     return beginsWithName ? text : Readable.sentence(text)
   }

@@ -34,7 +34,8 @@ extension SystemCapabilities {
       .queueType(.mirrored),
       because: Limitation(
         "mirroring is set by a cluster policy, which Stoat cannot read or change over AMQP",
-        remedy: "use --kinds classic,quorum (your policies may mirror the classic queues), or "
+        remedy:
+          "use --queue-types classic,quorum (your policies may mirror the classic queues), or "
           + "--faults"))
     return system
   }

@@ -59,7 +59,8 @@ extension SystemCapabilities {
       if let end = feature.releases.end, end <= release {
         let others = release.queueTypes.filter { !$0.isOnRequest }.map(\.displayName)
         lack.reason += ", which were removed in \(end)"
-        lack.remedy = "use --kinds \(others.joined(separator: ",")), or a version before \(end)"
+        lack.remedy =
+          "use --queue-types \(others.joined(separator: ",")), or a version before \(end)"
       } else {
         lack.remedy = feature.releases.first.map { "use \($0) or later" }
       }
@@ -67,7 +68,7 @@ extension SystemCapabilities {
     }
     if metadataStore == .khepri {
       let lack = Limitation(
-        "RabbitMQ has no mirrored queues with Khepri", remedy: "use --kinds classic,quorum",
+        "RabbitMQ has no mirrored queues with Khepri", remedy: "use --queue-types classic,quorum",
         effect: effect)
       remove(.queueType(.mirrored), because: lack)
     }

@@ -26,7 +26,7 @@ extension PlanOptions {
     for kind in needed where !kinds.contains(kind) && !scenario.groupKinds(among: [kind]).isEmpty {
       throw CommandFailure.usage(
         "the scenario \(scenario.name) targets a \(kind.displayName) queue: "
-          + "add \(kind.displayName) to --kinds")
+          + "add \(kind.displayName) to --queue-types")
     }
     for kind in needed where scenario.groupKinds(among: [kind]).isEmpty {
       let problem = "a step targets a \(kind.displayName) queue, but no group has that type"
@@ -71,7 +71,7 @@ extension PlanOptions {
     let queues = plan.queues.filter { change.kind ?? $0.kind == $0.kind }
     if let kind = change.kind, queues.isEmpty {
       throw CommandFailure.usage(
-        "\(kind.displayName):\(name) applies to no queue: --kinds has no \(kind.displayName)")
+        "\(kind.displayName):\(name) applies to no queue: --queue-types has no \(kind.displayName)")
     }
     if change.isRequired, !queues.contains(where: { $0.required.contains(change.guarantee) }) {
       throw CommandFailure.usage(

@@ -50,8 +50,8 @@ package enum ScenarioFile {
     ["yaml", "yml"].contains(name.cut(atLast: ".")?.after.lowercased() ?? "")
   }
 
-  /// The queue types of a run without `--kinds`: those of `available`, but those of `optIn` only if
-  /// the scenario includes them or has a step that needs them.
+  /// The queue types of a run without `--queue-types`: those of `available`, but those of `optIn`
+  /// only if the scenario includes them or has a step that needs them.
   package static func defaultKinds(
     of scenario: Scenario, available: [QueueKind], optIn: [QueueKind]
   ) -> [QueueKind] {

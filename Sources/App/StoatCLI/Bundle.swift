@@ -21,7 +21,7 @@ struct Bundle: AsyncParsableCommand {
 
       Example:
         stoat bundle runs/latest run.tar.gz --sign ~/.ssh/id_ed25519
-        stoat bundle nights/latest night.tar.gz
+        stoat bundle nightly/latest night.tar.gz
       """)
 
   @Argument(

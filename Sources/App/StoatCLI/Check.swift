@@ -39,7 +39,7 @@ struct Check: AsyncParsableCommand {
     commandName: "check",
     // When it is parsed on its own, this spares the search for the root's completion options.
     _superCommandName: "stoat",
-    abstract: "Check stored runs or history files.",
+    abstract: "Run the checkers again on a run, or on a Jepsen history.",
     discussion: """
       Run directories and bundles are checked against the requirements of their plan, history \
       files against the default requirements. The format (binary, JSONL, or Jepsen's EDN, JSON, \

@@ -32,6 +32,9 @@ enum CollectionReport {
     }
     guard let name = files[format], Paths.isFile("\(path)/\(name)") else { return nil }
     Terminal.complain("this is the stored \(name); stoat verify checks the evidence for it")
+    if source.isBundle, format == .text {
+      Terminal.complain("for the full reports that it links to, unpack the bundle with tar xf")
+    }
     // A bundle may come from anyone, so it must not control the terminal.
     return try Paths.text(of: "\(path)/\(name)", limit: 512 << 20).unicodeScalars.reduce(into: "") {
       if $1.properties.generalCategory != .control || $1 == "\n" || $1 == "\t" {

@@ -201,8 +201,5 @@ struct PlanArguments: ParsableArguments {
 }
 
 extension NameSpecification {
-  /// The first name is the released one, which nightly stores record.
-  static let queueTypes: Self = [
-    .customLong("kinds"), .customLong("queue-types"),
-  ]
+  static let queueTypes: Self = [.customLong("queue-types"), .customLong("kinds")]
 }

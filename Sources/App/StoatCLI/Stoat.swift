@@ -27,33 +27,33 @@ package func runCommandLine(adding extensions: Extensions) async {
 struct Stoat: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "stoat",
-    abstract: "Test RabbitMQ queues for message loss, duplicates and ordering under faults.",
+    abstract: "Test RabbitMQ's replicated queues under faults, locally or over SSH.",
     discussion: """
       Example:
         stoat compare --system embedded --scenario split-brain    # needs no RabbitMQ
-        stoat assess --rabbitmq 3.13.7 --rabbitmq-conf rabbitmq.conf
-        stoat explore --rabbitmq 4.2.5 --queue-types quorum --budget 1h
+        stoat compare --scenario replication --hosts hosts.yaml
+        stoat nightly nightly.yaml
       """,
     version: stoatVersion,
     groupedSubcommands: [
       CommandGroup(
-        name: "Test",
+        name: "Test replication",
+        subcommands: [Compare.self, NightlyCommand.self, ScenarioListing.self]),
+      CommandGroup(name: "Set up", subcommands: [Doctor.self, RabbitMQCommand.self, Heal.self]),
+      CommandGroup(
+        name: "Read and hand over results",
         subcommands: [
-          Assess.self, Rehearse.self, Compare.self, NightlyCommand.self, Replay.self,
-          ScenarioListing.self,
-          Plan.self, Test.self,
+          ReportAgain.self, Serve.self, Bundle.self, Verify.self, Check.self, Export.self,
         ]),
       CommandGroup(
-        name: "Search", subcommands: [Explore.self, Shrink.self, BugReportCommand.self]),
-      CommandGroup(
-        name: "Read results",
+        name: "Find and reproduce bugs",
         subcommands: [
-          ReportAgain.self, Check.self, Serve.self, Bundle.self, Verify.self, Export.self,
+          Explore.self, Replay.self, Shrink.self, BugReportCommand.self, Plan.self, Test.self,
         ]),
+      CommandGroup(name: "Migrate to quorum queues", subcommands: [Assess.self, Rehearse.self]),
       CommandGroup(
-        name: "Set up", subcommands: [Doctor.self, RabbitMQCommand.self, Heal.self, Bench.self]),
-      CommandGroup(
-        name: "Embedded broker", subcommands: [Simulate.self, BrokerStart.self, Ctl.self]),
+        name: "Work on Stoat and its embedded broker",
+        subcommands: [Simulate.self, BrokerStart.self, Ctl.self, Bench.self]),
     ])
 
   static func main() async {

@@ -63,7 +63,11 @@ struct SystemArguments: ParsableArguments {
       """)
   var trace: Bool?
 
-  @Option(help: "The second octet of the run's 127.x.y.z addresses. (default: any free one)")
+  @Option(
+    help: """
+      A number N that selects the run's loopback addresses, 127.N.y.z, and on remote hosts its 64 \
+      ports, from 12000 + 64 × N up. (default: any free one)
+      """)
   var netOctet: Int?
 
   @Flag(help: "Keep the nodes' data directories after the run.")

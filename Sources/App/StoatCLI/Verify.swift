@@ -11,7 +11,7 @@ import Store
 struct Verify: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "verify",
-    abstract: "Verify results, and their signature.",
+    abstract: "Verify that results are unchanged, and who signed them.",
     discussion: """
       Answers three questions: do the files match the digests in the manifest, do the recorded \
       counts and verdicts follow from the plan and the history, and who signed the manifest? If a \

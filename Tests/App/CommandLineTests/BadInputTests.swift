@@ -35,7 +35,7 @@ import TestSupport
       (["plan", "--require", "plain:dead-letters"], "use --workload dead-letter"),
       (
         ["plan", "--schedule", "none", "--kinds", "plain", "--require", "quorum:prefetch"],
-        "--kinds has no quorum"
+        "--queue-types has no quorum"
       ),
       (["export", "history", "-"], "use /dev/stdout"),
       (["compare", "--rabbitmq-home", ""], "--rabbitmq-home is empty"),

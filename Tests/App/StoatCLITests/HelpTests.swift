@@ -9,6 +9,7 @@ import Testing
   private struct Page {
     var command: [String]
     var text: String
+    var options: [String] = []
     var optionsWithoutDefault: [String] = []
   }
 
@@ -30,6 +31,8 @@ import Testing
       let help = try argument.optional("abstract")?.string() ?? ""
       let value = try argument.optional("defaultValue")?.string()
       page.text += "\n" + help
+      let names = try argument.optional("names")?.array().map { try $0.string("name") } ?? []
+      page.options += names.filter { $0.count > 1 && $0 != "version" }
       if try argument.string("kind") == "option", value == nil,
         !help.lowercased().contains("default")
       {
@@ -107,7 +110,9 @@ import Testing
     let lines = try await StoatProgram.run(arguments).output.split(separator: "\n")
     #expect(
       lines.filter { $0.hasSuffix(":") } == [
-        "Example:", "Test:", "Search:", "Read results:", "Set up:", "Embedded broker:",
+        "Example:", "Test replication:", "Set up:", "Read and hand over results:",
+        "Find and reproduce bugs:", "Migrate to quorum queues:",
+        "Work on Stoat and its embedded broker:",
       ])
     #expect(lines.prefix(6).count { $0.hasPrefix("  stoat ") } == 3)
     #expect(lines.allSatisfy { $0.count <= 80 })
@@ -146,8 +151,23 @@ import Testing
     #expect(result.errors.contains(suggestion))
   }
 
-  @Test func scenarioIsShownBeforeItsAlias() async throws {
+  @Test func completeHelpListsEveryOptionUnderATask() async throws {
+    for page in try await allPages() where page.command.count > 1 && page.command[0] == "stoat" {
+      // stoat-node prints this help.
+      if page.command[1] == "broker" { continue }
+      let help = try await StoatProgram.run(page.command.dropFirst() + ["--help-all"]).output
+      let shown = Set(help.matches(of: /--[a-z0-9-]+/).map { String($0.output.dropFirst(2)) })
+      #expect(Set(page.options).subtracting(shown) == [], "\(page.command)")
+      let lines = help.split(separator: "\n")
+      #expect(lines.first?.hasPrefix("Usage: stoat") == true, "\(page.command)")
+      #expect(Set(lines).isDisjoint(with: ["Plan:", "System:", "Output:"]), "\(page.command)")
+    }
+  }
+
+  @Test func anOldSpellingIsOnlyMentioned() async throws {
     let help = try await StoatProgram.run(["compare", "--help-all"]).output
-    #expect(help.contains("--scenario, --schedule <scenario>"))
+    for (name, old) in [("scenario", "schedule"), ("queue-types", "kinds"), ("load", "duration")] {
+      #expect(help.contains("\n  --\(name) ") && help.ranges(of: "--" + old).count == 1)
+    }
   }
 }

@@ -2,7 +2,7 @@ import Execution
 import CanonicalJSON
 import ArgumentParser
 import Planning
-import Nightly
+@testable import Nightly
 import Requests
 
 // No test is declared in this file, because StoatCLI has a type named `Test`.
@@ -25,7 +25,7 @@ extension ParsableCommand {
     let help = try JSONReader(JSONValue(parsing: _dumpHelp()), path: "help")
     var found: [MatrixOption] = []
     for argument in try help.object("command").array("arguments") {
-      let name = try argument.object("preferredName").string("name")
+      let name = try MatrixValue.optionName(argument.object("preferredName").string("name"))
       if name == "help" || name == "version" { continue }
       var form = MatrixOption.Form.single
       if try argument.bool("isRepeating") { form = .repeatable }

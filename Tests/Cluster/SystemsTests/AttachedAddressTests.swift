@@ -115,7 +115,7 @@ import Testing
       #expect(throws: Never.self) { try greeting.check([queue(.mirrored)]) }
     } else {
       let failure = #expect(throws: SystemFailure.self) { try greeting.check([queue(.mirrored)]) }
-      #expect(failure?.description.contains("--kinds classic,quorum") == true)
+      #expect(failure?.description.contains("--queue-types classic,quorum") == true)
     }
   }
 

@@ -7,6 +7,11 @@ package struct QueueTypeResult: Hashable, Sendable {
   package let kind: QueueKind
   /// The queues of this type, in the order of the run.
   package let queues: [QueueResult]
+  /// Whether the queues come from another tool's history, which does not state their type.
+  var isImported = false
+
+  /// What reports call the type.
+  package var name: String { isImported ? "imported" : kind.displayName }
 
   /// The definite losses of all queues; nil if the losses of any queue were not measured.
   package var losses: SureLosses? {
@@ -82,7 +87,12 @@ package struct QueueTypeResult: Hashable, Sendable {
 extension RunResult {
   /// One result per queue type, in the order of the run's queues.
   package var queueTypes: [QueueTypeResult] {
-    kinds.map { QueueTypeResult(kind: $0, queues: queues(of: $0)) }
+    kinds.map { QueueTypeResult(kind: $0, queues: queues(of: $0), isImported: isImported) }
+  }
+
+  /// What reports call a queue type of this run.
+  package func name(of kind: QueueKind) -> String {
+    QueueTypeResult(kind: kind, queues: [], isImported: isImported).name
   }
 }
 

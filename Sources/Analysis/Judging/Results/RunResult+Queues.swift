@@ -21,7 +21,7 @@ extension RunResult {
       count += 1
       if count > 1 { return Readable.printable(queue.description.name) }
     }
-    return count == 1 ? queue.kind.displayName : Readable.printable(queue.description.name)
+    return count == 1 ? name(of: queue.kind) : Readable.printable(queue.description.name)
   }
 
   /// A figure over all queues of a kind: counts are added, the highest maximum and the longest time

@@ -133,7 +133,7 @@ struct AssessmentSections {
     let advice = MigrationAdvice(plans.filter { !$0.changesMirroring })
     let keys = advice.keys
     guard assessment.kinds.contains(.quorum) else {
-      return [.text("Not assessed: --kinds has no quorum queues.")]
+      return [.text("Not assessed: --queue-types has no quorum queues.")]
     }
     let intro =
       keys.isEmpty

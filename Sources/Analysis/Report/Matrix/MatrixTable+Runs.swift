@@ -66,10 +66,14 @@ extension MatrixTable.Cell {
     case nil: self.init(.notJudged)
     case .violated:
       let violations = queue.finding(guarantee)?.violations
+      // All queues share one section about the logs.
+      let sharesSection = isLinked && guarantee == .cleanLogs && !isRequired
+      let shared = sharesSection ? run.violations.first { $0.finding.guarantee == guarantee } : nil
       self.init(
         .violated, note: violations.map { Readable.count(max(1, $0)) } ?? "",
         isRequired: isRequired,
-        target: isLinked ? PageAnchor.violation(guarantee, of: queue.description) : nil)
+        target: isLinked
+          ? PageAnchor.violation(guarantee, of: (shared?.queue ?? queue).description) : nil)
     case .held:
       self.init(
         .held, isRequired: isRequired, reason: queue.finding(guarantee)?.exerciseWords ?? "")

@@ -24,7 +24,7 @@ struct FateBar: LaidOutDrawing {
   /// Every share from left to right, since a narrow one has no label. Empty without publishes.
   var caption: String {
     let sentences = rows.map { type -> String in
-      "\(type.kind.displayName): \(Readable.list(shares(of: type).map(\.label)))."
+      "\(type.name): \(Readable.list(shares(of: type).map(\.label)))."
     }
     return sentences.joined(separator: " ")
   }
@@ -66,7 +66,7 @@ struct FateBar: LaidOutDrawing {
     let total = max(1, shares.reduce(0) { $0 + $1.count })
     let names = run.kinds.map { layout.textWidth($0.displayName) + 8 }
     var left = max(layout.left, names.max() ?? 0)
-    var markup = Markup.text(type.kind.displayName, left - 8, top + 13, "gutter", anchor: "end")
+    var markup = Markup.text(type.name, left - 8, top + 13, "gutter", anchor: "end")
     let reserved = shares.contains { $0.style == "lost" } ? Self.leastLostWidth : 0
     let room = layout.width - layout.right - left - reserved
     for share in shares {

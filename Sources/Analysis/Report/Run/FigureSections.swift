@@ -75,8 +75,9 @@ struct FigureSections {
     let verdicts = types.map { RichText(run.verdictCell(of: $0)) }
     rows.append([.text("verdict").toned(.strong)] + verdicts + [RichText()])
     let legend =
-      "* required: the verdict depends on it. + claimed: only a violation affects the verdict. "
-      + "Not tested: this run could not have violated it. No claim: the plan requires nothing."
+      "* required: the verdict depends on it. + claimed: only a violation affects the verdict, "
+      + "unless a failure ended the claim first. Not tested: this run could not have violated it. "
+      + "No claim: the plan requires nothing."
     return [
       .table(DataTable("", ["guarantee"] + run.typeColumns + [.meaning], rows: rows)),
       .note(.text(legend)),

@@ -172,7 +172,7 @@ package struct RunReport {
 
   private var tested: [Block] {
     let attempts = run.queues.compactMap { $0.count(.attempts) }.reduce(0, &+)
-    let labels = run.kinds.map(\.displayName)
+    let labels = run.queueTypes.map(\.name)
     let load = run.timeline.phases.first { $0.phase == .load }
     let time = load.flatMap { load in load.to.map { Readable.duration($0 - load.from) } }
     var text =
@@ -243,7 +243,7 @@ package struct RunReport {
       "The same workload without faults, \(Readable.duration(control.identity.duration)): "
     let losses = control.queueTypes.map { type -> String in
       let lost = type.losses.map { Readable.count($0.total) } ?? Readable.absent
-      return "\(type.kind.displayName) lost \(lost) of "
+      return "\(type.name) lost \(lost) of "
         + Readable.figure(control.figure(.confirmed, of: type.kind))
     }
     let counts = FigureSections(run: control).table(

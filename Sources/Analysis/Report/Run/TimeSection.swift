@@ -53,7 +53,7 @@ struct TimeSection {
     let rows = run.queueTypes.flatMap { type in
       LatencySpan.allCases.compactMap { span -> [String]? in
         guard let times = type.latency?[span] else { return nil }
-        return [type.kind.displayName, span.rawValue, Readable.count(times.count)]
+        return [type.name, span.rawValue, Readable.count(times.count)]
           + Percentile.allCases.map { times.shown($0) }
       }
     }

@@ -87,7 +87,7 @@ struct Headline {
   private static func lost(_ type: QueueTypeResult) -> Int { type.count(.lost) ?? 0 }
 
   private static func names(_ types: [QueueTypeResult]) -> String {
-    Readable.list(types.map(\.kind.displayName))
+    Readable.list(types.map(\.name))
   }
 
   private func losses(of lossy: [QueueTypeResult]) -> String {
@@ -95,7 +95,7 @@ struct Headline {
     for type in lossy {
       let confirmed = Readable.count(type.count(.confirmed) ?? 0)
       let share = "lost \(Readable.count(Self.lost(type))) of \(confirmed)"
-      let name = type.kind.displayName
+      let name = type.name
       guard parts.isEmpty else {
         parts.append("\(name) \(share)")
         continue
@@ -114,7 +114,7 @@ struct Headline {
   private var alwaysReported: [String] {
     violations.filter(\.isAlwaysReported).grouped(by: \.clause).map { same in
       let first = same[0]
-      let kinds = Readable.list(same.map(\.kind.displayName))
+      let kinds = Readable.list(same.map { run.name(of: $0.kind) })
       let text = first.isAboutCluster ? first.clause : "\(first.clause) in \(kinds) queues"
       return same.contains(where: \.isRequired) ? text : text + " (not required)"
     }
@@ -127,7 +127,7 @@ struct Headline {
 
   private func clause(about violation: DistinctViolation, isFirst: Bool) -> String {
     var text = violation.clause
-    if !violation.isAboutLogs { text += " in \(violation.kind.displayName) queues" }
+    if !violation.isAboutLogs { text += " in \(run.name(of: violation.kind)) queues" }
     if isFirst, let timing = violation.timing(among: run.faultSpans) { text += " " + timing }
     return violation.isRequired ? text : text + " (this does not affect the verdict)"
   }

@@ -91,7 +91,8 @@ struct SummaryFindings {
   /// Such as `Quorum queues violated no-orphans 20 times: messages were stuck unacked.`
   private func sentence(about violation: DistinctViolation) -> String {
     let finding = violation.finding
-    let subject = violation.isAboutCluster ? "the cluster" : "\(violation.kind.displayName) queues"
+    let subject =
+      violation.isAboutCluster ? "the cluster" : "\(run.name(of: violation.kind)) queues"
     let isCounted = !violation.isLoss && finding.guarantee.added == nil && finding.violations > 1
     let times = isCounted ? " " + Readable.counted(finding.violations, "time") : ""
     let status = violation.isRequired ? "" : ", which is not required"
@@ -184,13 +185,13 @@ struct SummaryFindings {
         let open = type.queues.lazy.compactMap { $0.openFinding(guarantee) }.first { $0.isRequired }
         guard let open else { continue }
         reasons.append(
-          "for \(type.kind.displayName) queues, \(guarantee.rawValue) is \(open.words): "
+          "for \(type.name) queues, \(guarantee.rawValue) is \(open.words): "
             + open.reason)
       }
     }
     for type in types where !type.queues.contains(where: { $0.decides(.linearizableFIFO) }) {
       guard case .unknown(let reason)? = type.judgement(of: .linearizableFIFO) else { continue }
-      reasons.append("for \(type.kind.displayName) queues, linearizability is unknown: \(reason)")
+      reasons.append("for \(type.name) queues, linearizability is unknown: \(reason)")
     }
     return reasons
   }

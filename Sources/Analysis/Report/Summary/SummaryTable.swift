@@ -52,7 +52,7 @@ struct SummaryTable {
     }
     rows += addedRows
     rows.append(row("verdict", tone: .strong) { run.verdictCell(of: $0) })
-    return TextTable(headings: types.map(\.kind.displayName), rows: rows)
+    return TextTable(headings: types.map(\.name), rows: rows)
   }
 
   private var addedRows: [TextTable.Row] {
@@ -148,7 +148,7 @@ extension RunResult {
 extension CompareResult {
   /// `Verdict: invalid (mirrored: invalid, quorum: valid)`.
   var verdictLine: String {
-    var parts = run.queueTypes.map { "\($0.kind.displayName): \(run.verdictCell(of: $0).text)" }
+    var parts = run.queueTypes.map { "\($0.name): \(run.verdictCell(of: $0).text)" }
     if let application = run.judgement.application {
       parts.insert(
         "application: \(max(application.verdict, run.doubts.isEmpty ? .valid : .unknown).rawValue)",

@@ -94,7 +94,7 @@ struct SearchSpace {
       if target.workloads.contains(where: { target.supports($0, on: kind) }) { continue }
       throw CommandFailure.usage(
         "--workload needs queue arguments that \(kind.displayName) queues lack in this RabbitMQ: "
-          + "leave that type out of --kinds, or test 3.10 or later")
+          + "leave that type out of --queue-types, or test 3.10 or later")
     }
   }
 

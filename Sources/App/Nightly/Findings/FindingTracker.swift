@@ -160,7 +160,9 @@ package struct FindingTracker {
     let finding = entry.finding
     let matching = plan.accepted.filter { $0.covers(finding) }
     var reason = matching.first { !$0.isExpired(in: plan) }?.reason
-    if reason == nil, entry.isExpected { reason = "the run's expectation allows it" }
+    if reason == nil, entry.isExpected {
+      reason = "its scenario or \"expect\" allows it; with the option \"expect: verdict\", it fails"
+    }
     entry.finding.acceptance = reason
     entry.finding.exceedsAcceptance =
       matching.isEmpty && plan.accepted.contains { $0.matches(finding) }

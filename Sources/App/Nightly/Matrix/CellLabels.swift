@@ -2,9 +2,11 @@
 package enum CellLabels {
   /// A distinct label for each cell, such as `kill-leader, embedded, nodes 5`.
   package static func labels(of cells: [Cell]) -> [String] {
-    let first = cells.first?.settings ?? []
-    let common = first.filter { setting in cells.allSatisfy { $0.settings.contains(setting) } }
-    let labels = cells.map { label(of: $0.settings, common: common) }
+    let shown = cells.map { cell in
+      cell.settings.map { Cell.Setting(MatrixValue.shownName($0.name), $0.value) }
+    }
+    let common = (shown.first ?? []).filter { setting in shown.allSatisfy { $0.contains(setting) } }
+    let labels = shown.map { label(of: $0, common: common) }
     var counts: [String: Int] = [:]
     for label in labels { counts[label, default: 0] += 1 }
     return zip(cells, labels).map { cell, label in

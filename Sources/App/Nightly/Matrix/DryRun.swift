@@ -26,7 +26,7 @@ package enum DryRun {
     lines.append(counts(of: runs, cells: byCell.count, shard: shard))
     lines.append(
       "Estimated time\(plan.isOpenEnded ? " per round" : ""): \(words(estimate)) with "
-        + "\(Readable.counted(workers, "job")), or less where clusters are reused.")
+        + "\(Readable.counted(workers, "job")) on an idle machine; remote hosts add to that.")
     if let budget = plan.budget, plan.isOpenEnded || estimate > budget {
       let limit = Readable.setting(budget)
       lines.append(

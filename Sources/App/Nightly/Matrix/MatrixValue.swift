@@ -24,6 +24,9 @@ package struct MatrixValue: Sendable {
     return ["schedule": scenario, "queue-types": "kinds"][name] ?? name
   }
 
+  /// The name of an option in commands and labels. Stores record the released name.
+  static func shownName(_ option: String) -> String { option == "kinds" ? "queue-types" : option }
+
   /// The values of a map of options, in their order.
   static func all(in map: JSONReader, of document: YAMLDocument) throws -> [MatrixValue] {
     try options(in: map).map { try MatrixValue($0.name, $0.reader, in: document) }

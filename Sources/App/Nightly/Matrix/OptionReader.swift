@@ -12,8 +12,9 @@ struct OptionAssignment: Sendable {
 
   /// As a command line has it. The parser would take a value with a dash for another option.
   var words: [String] {
-    guard let value else { return ["--\(option)"] }
-    return value.hasBytePrefix("-") ? ["--\(option)=\(value)"] : ["--\(option)", value]
+    let flag = "--" + MatrixValue.shownName(option)
+    guard let value else { return [flag] }
+    return value.hasBytePrefix("-") ? ["\(flag)=\(value)"] : [flag, value]
   }
 }
 

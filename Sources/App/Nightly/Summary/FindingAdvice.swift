@@ -16,6 +16,7 @@ struct FindingAdvice {
   private let isInStore: Bool
 
   private var finding: TrackedFinding { group.first }
+  private var lastNight: NightID? { finding.sightings.last?.night }
   private var explanation: FindingExplanation? { finding.explanation }
 
   /// Without the path of the `store`, commands are relative to it.
@@ -34,6 +35,15 @@ struct FindingAdvice {
       case .unexplained: "Unexplained"
       }
     }
+  }
+
+  /// Where RabbitMQ documents it, for a reader who has only the summary.
+  var source: String? {
+    guard explanation?.kind == .documented, finding.signature.queueType == .mirrored else {
+      return nil
+    }
+    let manual = "https://www.rabbitmq.com/docs/3.13/"
+    return "RabbitMQ's documentation: \(manual)partitions and \(manual)ha"
   }
 
   /// Why it is of that kind.
@@ -89,7 +99,8 @@ struct FindingAdvice {
         "Its run was also inconclusive, so nights pass only with its scenario under \"exclude\" in "
           + "the matrix. To keep running it, add this to \"accepted\" in the nightly file"
       case .accept:
-        "Accept it, so that nights pass. Add this to \"accepted\" in the nightly file"
+        "Accept it, so that nights pass. Add this to \"accepted\" in the nightly file, with your "
+          + "reason\(lastNight.map { ", and repeat the command with --night \($0)" } ?? "")"
       }
     let expiry = finding.expiredAcceptance.map { "Its acceptance expired on \($0). " } ?? ""
     let excess =

@@ -27,9 +27,12 @@ extension NightComparison {
       return [RichText.text(version + entry.totals.kind.displayName)] + entry.cells
     }
     let table = DataTable("", ["queue type"] + Self.headings.map { .figure($0) }, rows: rows)
+    let overload =
+      " The machine was overloaded in \(Readable.counted(overloadedRuns, "run")), so the outages "
+      + "may be much too long."
     return [
       .paragraph(.strong(answer)), .page([.columns(tables)], otherwise: [.table(table)]),
-      .text(scope),
+      .text(scope + (overloadedRuns > 0 ? overload : "")),
     ]
       + coverages.map {
         .text(

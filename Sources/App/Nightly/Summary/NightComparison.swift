@@ -40,6 +40,7 @@ package struct NightComparison: Hashable, Sendable {
   /// Nil stands for the controller's own machine.
   private(set) var hosts: [String?] = []
   private(set) var faults: [String] = []
+  private(set) var overloadedRuns = 0
 
   init() {}
 
@@ -56,6 +57,7 @@ package struct NightComparison: Hashable, Sendable {
       let coverage = RuleCoverage(own.flatMap(\.exercises), omissions: own.flatMap(\.omissions))
       return Coverage(system: same[0].system, coverage: coverage)
     }.filter { !$0.coverage.sentences.isEmpty }
+    overloadedRuns = outcomes.count(where: \.isOverloaded)
     let scopes = outcomes.compactMap(\.scope)
     hosts = scopes.flatMap { $0.hosts.isEmpty ? [nil] : $0.hosts.map(Optional.some) }.uniqued()
     faults = scopes.flatMap(\.faults).uniqued()

@@ -79,7 +79,8 @@ struct SummaryScreen {
     facts += group.findings.map { .text($0.title + " (") + .code($0.id) + ")" }
     let lines = [
       kind + .text(sentences), RichText(joining: facts, separator: " · "),
-      finding.sightings.last.flatMap(report), .text(cause + advice.instruction),
+      finding.sightings.last.flatMap(report), advice.source.map(RichText.text),
+      .text(cause + advice.instruction),
     ]
     return lines.compactMap(\.self) + advice.commands.map(RichText.code)
   }

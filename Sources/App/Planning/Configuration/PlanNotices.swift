@@ -48,7 +48,7 @@ package struct PlanNotices: Sendable {
     guard let name = options.unmirroredModel, options.kinds.contains(.mirrored) else { return nil }
     let text =
       "note: \(Readable.printable(name)) is not mirrored, because no policy with ha-mode applies "
-      + "to it; --kinds classic,quorum tests it as it is"
+      + "to it; --queue-types classic,quorum tests it as it is"
     return sentences.insert(text).inserted ? text : nil
   }
 

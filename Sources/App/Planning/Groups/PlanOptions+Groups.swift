@@ -61,7 +61,8 @@ extension PlanOptions {
   func checkGroups() throws {
     guard !scenario.groupKinds(among: kinds).isEmpty else {
       throw CommandFailure.usage(
-        "no group of the scenario \(scenario.name) has a queue type of this run: change --kinds")
+        "no group of the scenario \(scenario.name) has a queue type of this run: "
+          + "change --queue-types")
     }
     guard let problem = groupProblem else { return }
     guard let unchanged = try? PlanOptions(scenario), unchanged.groupProblem?.text == problem.text

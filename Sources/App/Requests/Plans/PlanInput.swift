@@ -57,7 +57,7 @@ package struct PlanInput: Sendable {
     options.kinds = kinds
     if let fixed = capabilities.fixedCluster { options.cluster.nodes = fixed.nodes }
     guard !options.kinds.isEmpty, Set(options.kinds).count == options.kinds.count else {
-      throw CommandFailure.usage("--kinds needs at least one queue type, each at most once")
+      throw CommandFailure.usage("--queue-types needs at least one queue type, each at most once")
     }
     try checkRange("--nodes", nodes, 1...9)
     if let nodes { options.cluster.nodes = nodes }

@@ -40,8 +40,7 @@ struct BriefOption {
 
   private static let scenario = Self(
     "--scenario NAME", "Faults: a name from stoat scenarios, or a file")
-  private static let queueTypes = Self(
-    "--queue-types LIST", "classic, mirrored, quorum, stream (also --kinds)")
+  private static let queueTypes = Self("--queue-types LIST", "classic, mirrored, quorum, stream")
   private static let system = Self("--system NAME", "rabbitmq, embedded or simulated")
   private static let rabbitmq = Self("--rabbitmq VERSION", "A version from stoat rabbitmq install")
   private static let conf = Self("--rabbitmq-conf PATH", "Your rabbitmq.conf or conf.d")
@@ -49,7 +48,7 @@ struct BriefOption {
   private static let workload = Self(
     "--workload NAME", "What the clients do; see stoat help workloads")
   private static let set = Self("--set NAME=VALUE", "A parameter of the workload")
-  private static let load = Self("--duration TIME", "Length of the load, e.g. 90s (also --load)")
+  private static let load = Self("--load TIME", "Length of the load phase, e.g. 90s")
   private static let seed = Self("--seed N", "Seed for all random choices")
   private static let budget = Self("--budget TIME", "Total time")
   private static let jobs = Self("--jobs N", "Runs at a time")

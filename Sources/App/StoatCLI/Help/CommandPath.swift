@@ -8,6 +8,9 @@ struct CommandPath {
     /// Without dashes; empty for a positional argument.
     var names: [String]
     var valueName: String
+    var isFlag: Bool
+    /// The title of its option group.
+    var group: String?
     var summary: String
     var defaultValue: String?
     var isOptional: Bool
@@ -34,7 +37,8 @@ struct CommandPath {
     return try dump.object("command").array("arguments").map { argument in
       try Parameter(
         names: argument.optional("names")?.array().map { try $0.string("name") } ?? [],
-        valueName: argument.string("valueName"),
+        valueName: argument.string("valueName"), isFlag: argument.string("kind") == "flag",
+        group: argument.optional("sectionTitle")?.string(),
         summary: argument.optional("abstract")?.string() ?? "",
         defaultValue: argument.optional("defaultValue")?.string(),
         isOptional: argument.bool("isOptional"), isRepeating: argument.bool("isRepeating"))

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Program
 
-/// A command line that asks for help. The argument parser renders only the complete form.
+/// A command line that asks for help.
 enum HelpRequest {
   /// One screen.
   case brief(CommandPath)
@@ -40,11 +40,11 @@ enum HelpRequest {
   func text(width: Int) throws -> String {
     let layout = HelpLayout(width: max(width, 60))
     switch self {
-    case .brief(let path) where path.words.isEmpty: return layout.overview()
+    case .brief(let path) where path.words.isEmpty, .complete(let path) where path.words.isEmpty:
+      return layout.overview()
     case .brief(let path) where !BriefOption.all(of: path.command).isEmpty:
       return try layout.briefHelp(of: path)
-    case .brief(let path), .complete(let path):
-      return Stoat.helpMessage(for: path.command, columns: layout.width)
+    case .brief(let path), .complete(let path): return try layout.completeHelp(of: path)
     case .topic(let topic): return layout.text(of: topic)
     case .markdown: return HelpTopic.page
     }

@@ -17,9 +17,9 @@ struct NightlyCommand: AsyncParsableCommand {
     commandName: "nightly",
     abstract: "Run a matrix of configurations and report what changed.",
     usage: """
-      stoat nightly <file> [--store <store>] [<options>]
-      stoat nightly [<file>] [--store <store>] --merge [<shard store> ...]
-      stoat nightly [--store <store>] --rebuild
+      stoat nightly FILE [OPTIONS]
+      stoat nightly [FILE] [--store DIR] --merge [SHARD-STORE...]
+      stoat nightly [--store DIR] --rebuild
       stoat nightly --init
       """,
     discussion: """
@@ -34,7 +34,7 @@ struct NightlyCommand: AsyncParsableCommand {
       Example:
         stoat nightly --init > nightly.yaml
         stoat nightly nightly.yaml --dry-run
-        stoat nightly nightly.yaml --store nights --jobs 2
+        stoat nightly nightly.yaml --jobs 2
       """)
 
   @Argument(

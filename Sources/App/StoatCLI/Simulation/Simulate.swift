@@ -24,9 +24,9 @@ struct Simulate: AsyncParsableCommand {
       each seed gets random faults, and the queue types are classic and quorum; --scenario runs a \
       scenario instead. Each failing seed is printed with the command that reproduces it.
 
-      Mirrored queues run when --kinds, the scenario, --compare or a planted bug asks for them. \
-      With random faults, their policy and the partition handling also vary by seed unless options \
-      set them. A mirrored loss fails a seed only if it has no known cause.
+      Mirrored queues run when --queue-types, the scenario, --compare or a planted bug asks for \
+      them. With random faults, their policy and the partition handling also vary by seed unless \
+      options set them. A mirrored loss fails a seed only if it has no known cause.
 
       Exit codes: 0 no seed failed, 1 a seed failed, 2 a seed has unaccounted messages or no seed \
       was conclusive; with --until-found, 0 if the planted bug is found and 1 if not.

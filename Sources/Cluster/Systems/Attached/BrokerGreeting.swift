@@ -66,6 +66,6 @@ package struct BrokerGreeting: Hashable, Sendable {
     guard !hasMirroredQueues, queues.contains(where: { $0.kind == .mirrored }) else { return }
     throw SystemFailure(
       .unavailable,
-      "\(product) \(version) has no mirrored queues; leave them out: --kinds classic,quorum")
+      "\(product) \(version) has no mirrored queues; leave them out: --queue-types classic,quorum")
   }
 }

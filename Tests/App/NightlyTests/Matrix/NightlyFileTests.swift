@@ -18,7 +18,10 @@ import Testing
     ("{schedule: Kill_Leader}", ["--scenario kill-leader"]),
     ("{scenario: 'losing,kill-all'}", ["--scenario losing", "--scenario kill-all"]),
     ("{rabbitmq: [4.10, 4.1]}", ["--rabbitmq 4.10", "--rabbitmq 4.1"]),
-    ("{kinds: [[quorum], [mirrored, quorum]]}", ["--kinds quorum", "--kinds mirrored,quorum"]),
+    (
+      "{kinds: [[quorum], [mirrored, quorum]]}",
+      ["--queue-types quorum", "--queue-types mirrored,quorum"]
+    ),
     ("{nodes: [null, -1]}", ["", "--nodes=-1"]),
     ("{khepri: [true, false]}", ["--khepri", ""]),
     ("{resend: [true, false, null]}", ["--resend", "--no-resend", ""]),
@@ -54,8 +57,9 @@ import Testing
         - {nodes: 7, system: c}
       """
     let expected = [
-      "--kinds quorum --nodes 3 --system a", "--nodes 5 --system b", "--kinds quorum --nodes 7",
-      "--kinds quorum --nodes 7 --system c",
+      "--queue-types quorum --nodes 3 --system a", "--nodes 5 --system b",
+      "--queue-types quorum --nodes 7",
+      "--queue-types quorum --nodes 7 --system c",
     ]
     #expect(try MatrixFiles.cells(yaml) == expected)
   }
