@@ -98,6 +98,8 @@ import Testing
       apps: ["retry", "late | tee done.txt >/dev/null"].map {
         "$ROOT/Tests/Programs/promises.py " + $0
       }, exit: 0)
+    #expect(try text("apps/record.json").contains("nack-publish"))
+    #expect(try !findings().contains("never-completed"))
   }
 
   @Test func aCheckThatListsNothingIsNotOverruledByTheLog() async throws {

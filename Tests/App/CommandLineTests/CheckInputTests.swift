@@ -41,6 +41,8 @@ import Testing
       ("cat lost.edn | $STOAT check --checker General --model FIFO -", 1, "fifo: invalid"),
       ("cat lost.edn | $STOAT export - /dev/stdout --format EDN | $STOAT check -", 1, "value 0"),
       ("cat lost.edn | $STOAT check --explain - >out; ls stdin.explained", 0, "at-least-once"),
+      ("$STOAT check lost.edn", 1, "Imported queues lost"),
+      ("$STOAT check --verbose lost.edn | grep -ci classic", 1, "0"),
       ("true | $STOAT check -", 65, "stdin: the file is empty"),
       ("$STOAT check - - < lost.edn", 64, "only once"),
       ("cat $BUNDLE | $STOAT check -", 65, "tar archive"),

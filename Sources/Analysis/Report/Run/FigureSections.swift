@@ -75,9 +75,8 @@ struct FigureSections {
     let verdicts = types.map { RichText(run.verdictCell(of: $0)) }
     rows.append([.text("verdict").toned(.strong)] + verdicts + [RichText()])
     let legend =
-      "* required: the verdict depends on it. + claimed: only a violation affects the verdict, "
-      + "unless a failure ended the claim first. Not tested: this run could not have violated it. "
-      + "No claim: the plan requires nothing."
+      "* required: the verdict depends on it. + claimed: only a violation affects the verdict. "
+      + "Not tested: this run could not have violated it. No claim: the plan requires nothing."
     return [
       .table(DataTable("", ["guarantee"] + run.typeColumns + [.meaning], rows: rows)),
       .note(.text(legend)),
@@ -90,7 +89,9 @@ struct FigureSections {
     let isRequired = type.queues.contains { $0.required.contains(guarantee) }
     let isClaimed = type.queues.contains { $0.claimed.contains(guarantee) }
     let decides = type.queues.contains { $0.decides(guarantee) }
-    let mark = isRequired ? "*" : isClaimed ? "+" : ""
+    // One queue of the type may claim what another has violated.
+    let claim = !decides && finding?.judgement == .violated ? ", not required" : "+"
+    let mark = isRequired ? "*" : isClaimed ? claim : ""
     return .text(finding.words + mark).toned(finding.tone(isRequired: decides))
   }
 

@@ -21,6 +21,7 @@ extension NightlyFile {
     options:
       no-control: false                  # true skips each run's control without faults
       # hosts: hosts.yaml                # start the nodes over SSH; see stoat doctor --init-hosts
+      # expect: verdict                  # fail on a scenario's expected loss too, unless accepted
       # queue-types: quorum              # needed if only the hosts have RabbitMQ 4
 
     # Each combination of values is a cell. Any option of stoat compare can be an axis.

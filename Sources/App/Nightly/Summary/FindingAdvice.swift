@@ -2,6 +2,7 @@ import Environment
 import Judging
 import Operations
 import Program
+import Report
 
 /// What every summary of a night says about a cause of findings: whether it is known, and what to
 /// do next.
@@ -38,12 +39,13 @@ struct FindingAdvice {
   }
 
   /// Where RabbitMQ documents it, for a reader who has only the summary.
-  var source: String? {
+  var source: RichText? {
     guard explanation?.kind == .documented, finding.signature.queueType == .mirrored else {
       return nil
     }
     let manual = "https://www.rabbitmq.com/docs/3.13/"
-    return "RabbitMQ's documentation: \(manual)partitions and \(manual)ha"
+    let pages = ["partitions", "ha"].map { RichText.code(manual + $0) }
+    return .text("RabbitMQ's documentation: ") + RichText(joining: pages, separator: " and ")
   }
 
   /// Why it is of that kind.
@@ -99,8 +101,9 @@ struct FindingAdvice {
         "Its run was also inconclusive, so nights pass only with its scenario under \"exclude\" in "
           + "the matrix. To keep running it, add this to \"accepted\" in the nightly file"
       case .accept:
-        "Accept it, so that nights pass. Add this to \"accepted\" in the nightly file, with your "
-          + "reason\(lastNight.map { ", and repeat the command with --night \($0)" } ?? "")"
+        "Accept it, so that nights pass. Add this to \"accepted\" in the nightly file, write your "
+          + "own reason into it"
+          + (lastNight.map { ", and repeat the command with --night \($0)" } ?? "")
       }
     let expiry = finding.expiredAcceptance.map { "Its acceptance expired on \($0). " } ?? ""
     let excess =

@@ -79,7 +79,7 @@ struct SummaryScreen {
     facts += group.findings.map { .text($0.title + " (") + .code($0.id) + ")" }
     let lines = [
       kind + .text(sentences), RichText(joining: facts, separator: " · "),
-      finding.sightings.last.flatMap(report), advice.source.map(RichText.text),
+      finding.sightings.last.flatMap(report), advice.source,
       .text(cause + advice.instruction),
     ]
     return lines.compactMap(\.self) + advice.commands.map(RichText.code)

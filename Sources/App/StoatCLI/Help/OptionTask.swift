@@ -38,7 +38,9 @@ struct OptionTask {
     Self("Set up the cluster", "nodes partition-handling net-tick boot-deadline"),
     Self(
       "Set up the queues",
-      "queues mirrors sync-mode promote-on-failure promote-on-shutdown group-size policy queue-arg"),
+      """
+      queues mirrors sync-mode promote-on-failure promote-on-shutdown group-size policy queue-arg
+      """),
     Self("Use your own configuration", "rabbitmq-conf advanced-config definitions like plugin"),
     Self(
       "Shape the traffic",

@@ -16,7 +16,7 @@ enum UsageHints {
   /// A guess is answered with those options of its row that the command has.
   private static let optionSynonyms: [(meant: [String], guesses: [String])] = [
     (["budget", "time-limit", "load"], ["duration", "time", "timeout", "time-limit"]),
-    (["queue-types"], ["queue-type", "type", "types", "kind"]),
+    (["queue-types", "kinds"], ["queue-type", "type", "types", "kind"]),
     (["target-version"], ["target", "to"]),
     (["jobs"], ["parallel", "workers", "concurrency"]),
     (["scenario"], ["fault", "faults", "nemesis"]), (["rabbitmq-conf"], ["config", "conf"]),

@@ -58,6 +58,14 @@ import Testing
     }
   }
 
+  @Test func aDocumentedLossHasItsSourceAndTheNightToRepeat() {
+    let summary = Self.summary(Self.explanation(.documented))
+    for text in [summary.markdown, summary.terminalText(store: "s")] {
+      #expect(text.contains("https://www.rabbitmq.com/docs/3.13/partitions"))
+      #expect(text.contains("--night \(summary.night.plan.id)"))
+    }
+  }
+
   @Test(arguments: [("a", [2]), ("b", [1, 1])])
   func theSymptomsOfOneBugShareTheirStep(otherBug: String, entries: [Int]) {
     let stall = RunFinding(

@@ -40,6 +40,16 @@ import Testing
     #expect(!page.contains("<b>"))
   }
 
+  @Test(arguments: [false, true]) func everySummaryWarnsOfOverload(isOverloaded: Bool) {
+    var (tracker, run) = (FindingTracker(), record(1, losing: []))
+    run.outcome?.isOverloaded = isOverloaded
+    let summary = tracker.add(sampleNight(1, cells: [cell], records: [run]))
+    let page = NightPage(summary, directory: "").text
+    for text in [summary.markdown, summary.terminalText(store: "s"), page] {
+      #expect(text.contains("overloaded") == isOverloaded)
+    }
+  }
+
   @Test func theTableSumsConclusiveRunsWithoutTheCanary() {
     var tracker = FindingTracker()
     _ = tracker.add(sampleNight(1, cells: [cell], records: [record(1, losing: [])]))
