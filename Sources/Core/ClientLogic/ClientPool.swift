@@ -33,6 +33,12 @@ package protocol ClientPool: Sendable {
   func snapshot() async throws -> Snapshot
 }
 
+/// Clients whose thread timestamps and records an event after `observe` has returned.
+package protocol QueuedClientPool: ClientPool {
+  /// Returns once every event that was observed so far is in the history.
+  func awaitRecording() async
+}
+
 /// Clients that declare their own queues and recover by their own rules.
 package protocol ApplicationPool: ClientPool {
   /// The queues that they have declared so far, by id.

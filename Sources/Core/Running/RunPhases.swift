@@ -125,13 +125,16 @@ struct RunPhases: Sendable {
   private func load() async throws -> [String] {
     let pool = pool
     let rejection = rejection
-    let cluster = FaultedCluster(
+    var cluster = FaultedCluster(
       system: executor.system, clock: clock, queues: application?.faultTargets ?? plan.queues,
       seed: plan.seed,
       verificationTimeout: plan.cluster.netTick * 2 + (executor.system.statisticsDelay ?? .zero)
         * 5,
       report: { pool.observe($0) }, clients: clients,
       lost: lost, setup: executor.changes, programs: pool as? any ProgramFaults)
+    if let queued = pool as? any QueuedClientPool {
+      cluster.awaitRecording = { await queued.awaitRecording() }
+    }
     let injector = FaultInjector(
       cluster: cluster, state: faults, triggers: triggers,
       ignoresPartitions: plan.cluster.partitionHandling == .ignore,

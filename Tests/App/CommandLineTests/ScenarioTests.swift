@@ -86,7 +86,7 @@ import Testing
       (["plan", "--schedule", "halves-5", "--nodes", "1"], "needs at least 2 nodes, not 1"),
       (
         ["plan", "--schedule", "mirrors-under-load", "--kinds", "quorum"],
-        "add mirrored to --kinds"
+        "add mirrored to --queue-types"
       ),
       (["plan", "--set", "hold=80"], "such as 80s or 80ms, not \"80\""),
       (["scenarios", "loosing"], "did you mean \"losing\"?"),

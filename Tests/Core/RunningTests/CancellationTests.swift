@@ -117,6 +117,23 @@ import VirtualWorld
     #expect(run.executor.now.age == .seconds(1))
   }
 
+  @Test func aFaultWaitsUntilItsBeginningIsRecorded() throws {
+    let run = VirtualRun(RunSamples.plan())
+    let (clock, told) = (VirtualClock(run.executor), ToldEvents())
+    let step = FaultStep(id: FaultID(0), at: .zero, fault: .kill(RunSamples.n2))
+    let schedule = FaultSchedule(name: "x", steps: [step])
+    var cluster = FaultedCluster(
+      system: run.system, clock: clock, queues: [], seed: 1, verificationTimeout: .seconds(1),
+      report: { told.add($0) })
+    cluster.awaitRecording = {
+      try? await clock.sleep(for: .seconds(100))
+      #expect(told.faults.map(\.stage) == [.began])
+    }
+    let injector = FaultInjector(cluster: cluster, state: FaultState(schedule))
+    try run.executor.run { await injector.run(schedule) }
+    #expect(told.faults.count == 2 && run.executor.now.age >= .seconds(100))
+  }
+
   @Test func aStepWithoutOccasionsNeverHappens() throws {
     let run = VirtualRun(RunSamples.plan())
     let clock = VirtualClock(run.executor)

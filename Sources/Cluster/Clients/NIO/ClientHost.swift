@@ -8,7 +8,7 @@ package import Operations
 ///
 /// `@unchecked Sendable`: everything mutable is touched on the event loop only; the methods that
 /// may be called from elsewhere hop there first.
-package final class ClientHost: ClientPool, @unchecked Sendable {
+package final class ClientHost: QueuedClientPool, @unchecked Sendable {
   /// Makes a session to a node under a name; `report` must be called on the event loop only.
   package typealias Connect =
     @Sendable (NodeID, _ name: String, QueueID?, any EventLoop, @escaping (SessionEvent) -> Void) ->
@@ -102,6 +102,8 @@ package final class ClientHost: ClientPool, @unchecked Sendable {
   package func observe(_ event: Event) {
     loop.execute { [self] in clients.post(.observed(event)) }
   }
+
+  package func awaitRecording() async { try? await loop.submit {}.get() }
 
   /// Lets consumers ask behind their deliveries.
   package func flush(_ queues: [QueueID]) async throws {

@@ -23,6 +23,8 @@ struct FaultedCluster: Sendable {
   var setup = SetupChangeLog()
   /// Nil unless an application runs.
   var programs: (any ProgramFaults)?
+  /// Waits for the reported events to be recorded; nil if `report` records them itself.
+  var awaitRecording: (@Sendable () async -> Void)?
 
   /// How long a fault waits for its target. Nodes that a partition paused take as long as a boot to
   /// elect a leader and get their clients back.

@@ -187,6 +187,8 @@ struct StepRunner: Sendable {
 
   private func inject(_ active: ActiveStep, on nodes: [NodeID], detail: String = "") async {
     record(.began, on: nodes, detail)
+    // Otherwise the history could show the fault's effects before the fault.
+    if let awaitRecording = cluster.awaitRecording { await awaitRecording() }
     if !step.fault.kind.actsAtOnce { noteLateness() }
     do {
       let verify = try await active.action.inject(on: nodes)
