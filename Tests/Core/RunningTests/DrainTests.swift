@@ -92,7 +92,8 @@ import VirtualWorld
       if case .waiting(let waiting) = signal { said.withLock { $0.append(waiting) } }
     })
     let waits = said.withLock { $0 }
-    let told = waits.compactMap(\.self).filter { $0.reason.hasPrefix("mirrored: n1 counts") }
+    let reason = "the mirrored queue is not empty yet: n1 counts"
+    let told = waits.compactMap(\.self).filter { $0.reason.hasPrefix(reason) }
     #expect(told.count > 100)
     #expect(try #require(told.first?.left) > .seconds(118))
     #expect(try #require(told.last?.left) < .seconds(83))
