@@ -1,9 +1,11 @@
 """What the script must notice or report before it does harm."""
 
+import itertools
 import json
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+from local_cluster import wait_for
 from migration_application import MIRRORED, Application
 from migration_clients import Flow
 from migration_operator import BLUE_GREEN, IN_PLACE, SHORT_TIMEOUT
@@ -120,6 +122,41 @@ def boot_definitions(operator):
     app.expect_no_loss()
 
 
+def dead_letter_precedence(operator):
+    """Every mix of arguments and policy. Only at-least-once keeps an unroutable dead letter."""
+    app = operator.begin(IN_PLACE)
+    app.add_queue("orders")
+    app.add_exchange("nowhere")
+    strategies = [{}] + [{"dead-letter-strategy": f"at-{way}-once"} for way in ("least", "most")]
+    overflows = [{}, {"overflow": "reject-publish"}, {"overflow": "drop-head"}]
+    choices = [strategy | overflow for strategy in strategies for overflow in overflows]
+    retry = {"message-ttl": 1, "dead-letter-exchange": "nowhere"}
+    for number, policy in enumerate(choices):
+        app.set_policy(f"retry-{number}", f"^retry-{number}-", retry | policy, mirroring={})
+    queues = {}
+    for (row, _), (column, own) in itertools.product(enumerate(choices), repeat=2):
+        name = f"retry-{row}-{column}"
+        queues[name] = own
+        app.add_queue(name, {"x-queue-type": "quorum"} | {f"x-{key}": own[key] for key in own})
+    operator.export()
+    run = operator.run("--check")
+    named = {name for name in queues if run.says(f"{name} in {app.vhost} dead-letters at most once")}
+
+    for name in queues:
+        app.send(Flow(name), 1)
+
+    def dropping():
+        depths = operator.old.depths(app.vhost)
+        return {name for name in queues if depths[name] == 0}
+
+    # An overflow that only the policy corrects is named too, because versions differ in it.
+    certain = {name for name in named if queues[name].get("overflow") != "drop-head"}
+    wait_for(lambda: certain <= dropping(), "the named queues to drop their dead letters", 60)
+    missed = sorted(dropping() - named)
+    assert not missed, f"--check missed {missed}"
+    assert named and named != set(queues), f"--check named {len(named)} queues"
+
+
 CASES = {
     "check-only-reads": check_only_reads,
     "accept-difference": accept_difference,
@@ -127,4 +164,5 @@ CASES = {
     "max-connections": max_connections,
     "malformed-uri": malformed_uri,
     "boot-definitions": boot_definitions,
+    "dead-letter-precedence": dead_letter_precedence,
 }

@@ -73,22 +73,26 @@ of_queue(Queue) ->
 %% election or the boot of the only node. Messages keep expiring in a queue that nobody consumes.
 of_restart(Found) ->
     Queue = stoat_broker:name(Found),
-    Has = fun(Key, Value) ->
-        lists:member(Value, stoat_broker:values(Key, Found)
-                            ++ [Later || #{Key := Later} <- conversion(Found)])
-    end,
     HasTTL = is_integer(stoat_broker:setting(<<"message-ttl">>, Found)),
     [{{dead_letters_at_restart, Queue},
       text("~ts dead-letters at most once, so it can lose messages that expire while a node "
-           "restarts; give it the at-least-once strategy, or pause its publishers until it is "
-           "empty and accept this", [label(Queue)])}
+           "restarts; give it the at-least-once strategy and the overflow reject-publish, with no "
+           "argument or policy that says otherwise, or pause its publishers until it is empty and "
+           "accept this", [label(Queue)])}
      || stoat_broker:values(<<"dead-letter-exchange">>, Found) =/= [],
-        not (Has(<<"dead-letter-strategy">>, <<"at-least-once">>)
-             andalso Has(<<"overflow">>, <<"reject-publish">>)),
+        not dead_letters_at_least_once(Found),
         case is_consumed(Queue) of
             true -> HasTTL andalso stoat_broker:members() =:= [node()];
             false -> HasTTL orelse stoat_broker:total(Queue) > 0
         end].
+
+%% The argument decides the strategy. Which source decides the overflow depends on the version, so
+%% argument and policy must agree on it.
+dead_letters_at_least_once(Found) ->
+    Policy = case conversion(Found) of [#{} = Later] -> Later; _ -> stoat_broker:policy(Found) end,
+    Values = fun(Key) -> stoat_broker:values(Key, Found, Policy) end,
+    lists:prefix([<<"at-least-once">>], Values(<<"dead-letter-strategy">>))
+        andalso lists:usort(Values(<<"overflow">>)) =:= [<<"reject-publish">>].
 
 %% A temporary queue without bindings can get messages only by name, as replies are sent.
 reply_queues(<<"in-place">>) -> [];
