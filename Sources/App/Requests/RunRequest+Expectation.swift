@@ -5,10 +5,12 @@ import Program
 
 extension RunRequest {
   /// A request that is judged as `--expect` says; `scenario` is what its scenario expects.
+  /// The command `reproduce` gains that option, because it decides the exit code.
   package init(
     _ spec: RunSpec, reproduce: String, expect: String?, scenario: ScenarioExpectation? = nil
   ) throws {
-    self.init(spec, reproduce: reproduce)
+    let option = expect.map { " --expect " + ShellWord.quoted($0) } ?? ""
+    self.init(spec, reproduce: reproduce.isEmpty ? "" : reproduce + option)
     switch expect?.lowercased() {
     case nil: scenarioExpectation = scenario
     case "verdict": break

@@ -51,12 +51,12 @@ struct Replay: AsyncParsableCommand {
       try input.spec(of: before.run, in: source.directory, withControl: !noControl)
     }
     for change in changes { try ReplayInput.apply(change, to: &spec) }
-    var reproduce = before.run.reproduce
-    if !changes.isEmpty {
-      let words =
-        [ProgramName.current, "replay", directory] + require.flatMap { ["--require", $0] }
-      reproduce = words.map { ShellWord.quoted($0) }.joined(separator: " ")
-    }
+    // The original command repeats this run only if no option has changed it.
+    let words = Reproduction(arguments: ProgramArguments.ofCommand, isPlan: true).text
+    let isUnchanged = words == ShellWord.quoted(directory) && output.expect == nil
+    let prefix = system.input.reproductionPrefix(for: spec.system)
+    let reproduce =
+      isUnchanged ? before.run.reproduce : "\(prefix)\(ProgramName.quoted) replay \(words)"
     let job = try RunRequest(
       spec, reproduce: reproduce, expect: output.expect,
       scenario: ScenarioExpectation(recordedIn: before))

@@ -77,6 +77,27 @@ struct HTMLReportTests {
     for reference in references { #expect(ids.contains(reference), "\(reference)") }
   }
 
+  @Test func everyQueueLinksToTheSharedSectionOnLogs() throws {
+    var result = Self.synthetic.result
+    let witness = Witness(from: SampleResult.at(20), to: SampleResult.at(20), text: "crash")
+    result.run.queues = [
+      SampleResult.queue(
+        0, .mirrored, required: [],
+        findings: [
+          SampleResult.finding(0, .cleanLogs, .violated, violations: 1, witnesses: [witness])
+        ], []),
+      SampleResult.queue(
+        1, .quorum, required: [],
+        findings: [
+          SampleResult.finding(1, .cleanLogs, .violated, violations: 1, witnesses: [witness])
+        ], []),
+    ]
+    let document = try ParsedXML(RunReport(result).html)
+    let links = document.values(of: "href").filter { $0.contains("clean-logs") }
+    #expect(links.count >= 2)
+    #expect(Set(links).isSubset(of: document.values(of: "id").map { "#" + $0 }))
+  }
+
   @Test func itIsReadableWithoutAScript() throws {
     let document = try ParsedXML(Self.page)
     #expect(document.all("script").count == 1)

@@ -62,6 +62,8 @@ import Testing
     let replay = try #require(LocalHost().directoryEntries(scratch.file("again")).first)
     let spec = try #require(LocalHost().readText(scratch.file("again/\(replay)/spec.json")))
     #expect(spec.contains("\"M4\""))
+    let replayed = try #require(LocalHost().readText(scratch.file("again/\(replay)/results.json")))
+    #expect(replayed.contains("replay runs/\(name) --expect Verdict\""))
   }
 
   @Test func anInterruptedSeriesAlternatesAndSaysWhatIsMissing() async throws {

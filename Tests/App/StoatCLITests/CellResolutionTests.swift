@@ -61,6 +61,14 @@ import Testing
     }
   }
 
+  @Test(arguments: ["verdict", "mirrored:lost>0 quorum:valid"])
+  func aCellsCommandKeepsItsExpectation(expectation: String) async throws {
+    let found = try await cells(Self.example + "options: {expect: '\(expectation)'}\n")
+    let command = try #require(found.first).job(77).reproduce
+    let words = try #require(ShellCommands.find(inShell: command).first)
+    #expect(Array(words.drop { $0 != "--expect" }) == ["--expect", expectation])
+  }
+
   @Test func idsSurviveMovingReorderingAndOtherEncodings() async throws {
     let original = try await ids(Self.example)
     let elsewhere = try ScratchDirectory()

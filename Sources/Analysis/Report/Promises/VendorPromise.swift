@@ -6,7 +6,7 @@ import Operations
 /// What the makers of a broker say in its documentation about a guarantee, and where.
 ///
 /// The sentences are ours; they were compared with the pages on 2026-12-23.
-struct VendorPromise {
+package struct VendorPromise: Sendable {
   /// The guarantee that it is about.
   var guarantee: Guarantee
   /// For which queues; nil for all.
@@ -24,8 +24,12 @@ struct VendorPromise {
   /// The address of its page for a version; that of the oldest documentation that is still there
   /// for earlier ones.
   func address(version: String) -> String {
-    let folder = BrokerRelease(version)?.has(.mirroredQueues) == true ? "3.13/" : ""
-    return "https://www.rabbitmq.com/docs/\(folder)\(page)"
+    Self.address(of: page, hasMirroredQueues: BrokerRelease(version)?.has(.mirroredQueues) == true)
+  }
+
+  /// The address of a page in RabbitMQ's documentation, for releases with or without mirroring.
+  package static func address(of page: String, hasMirroredQueues: Bool) -> String {
+    "https://www.rabbitmq.com/docs/\(hasMirroredQueues ? "3.13/" : "")\(page)"
   }
 
   private static let rabbitMQ = [
@@ -44,7 +48,7 @@ struct VendorPromise {
     VendorPromise(
       guarantee: .atLeastOnce, kind: .quorum,
       words: "no confirmed message is lost as long as a majority of the queue's nodes is not gone "
-        + "for good",
+        + "permanently",
       page: "quorum-queues#data-safety"),
     VendorPromise(
       guarantee: .atLeastOnce, kind: .stream,

@@ -121,7 +121,8 @@ package struct RunReport {
     let outcome = [meaning, words.verdictReason, words.control, words.unasked] + expectation
     let seed =
       "The seed determines the operations and faults, but the cluster's timing differs between "
-      + "runs. With the run's directory, stoat replay DIRECTORY needs no scenario file."
+      + "runs. Paths in the command are those of the original machine. Elsewhere, run stoat replay "
+      + "on the directory that contains this report."
     let details: [Block] = [
       .drawing(picture),
       .columns([

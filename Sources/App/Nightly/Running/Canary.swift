@@ -46,7 +46,7 @@ package enum Canary {
       var system = SystemSpec(.embedded)
       system.plantedBugs = [bug]
       var job = RunRequest(RunSpec(options, withControl: false, system: system), reproduce: "")
-      job.reproduceFromDirectory = { "\(ProgramName.quoted) replay \($0.lastPathName)" }
+      job.reproduceFromDirectory = { "\(ProgramName.quoted) replay " + ShellWord.quoted($0) }
       return job
     }
   }

@@ -43,8 +43,9 @@ struct FindingAdvice {
     guard explanation?.kind == .documented, finding.signature.queueType == .mirrored else {
       return nil
     }
-    let manual = "https://www.rabbitmq.com/docs/3.13/"
-    let pages = ["partitions", "ha"].map { RichText.code(manual + $0) }
+    let pages = ["partitions", "ha"].map {
+      RichText.code(VendorPromise.address(of: $0, hasMirroredQueues: true))
+    }
     return .text("RabbitMQ's documentation: ") + RichText(joining: pages, separator: " and ")
   }
 
@@ -130,7 +131,8 @@ struct FindingAdvice {
       guard let command = finding.sightings.last?.record.outcome?.reproduce else { return [] }
       let expectation = finding.cell.settings.first { $0.name == "expect" }?.value
       let isUnmet = finding.signature.guarantee == FindingSignature.expectation
-      guard isUnmet, let expectation else { return [command] }
+      // Commands that were stored before 0.5.0 lack the option.
+      guard isUnmet, let expectation, !command.contains(" --expect ") else { return [command] }
       return ["\(command) --expect \(ShellWord.quoted(expectation))"]
     case nil: return []
     }
