@@ -52,7 +52,7 @@ def was_refused(runs):
 
 
 def has_no_way_back(runs):
-    return runs[0]["verdict"] == "valid" and "the way back failed" in runs[-1]["problems"][0]
+    return runs[0]["verdict"] == "valid" and "the rollback failed" in runs[-1]["problems"][0]
 
 
 # The route, the export, and how the released script must fail.

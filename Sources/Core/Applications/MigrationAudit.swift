@@ -75,7 +75,7 @@ package struct MigrationAudit: Sendable {
 
   private mutating func auditScript() {
     for failure in record.failures {
-      let subject = failure.isWayBack ? "the way back" : "the step \(failure.lastStep)"
+      let subject = failure.isWayBack ? "the rollback" : "the step \(failure.lastStep)"
       note(.stepFailed, "\(subject) failed: \(failure.error ?? "")")
     }
     let wrong = record.queues.filter { $0.expected != $0.found }.map { queue in

@@ -53,7 +53,7 @@ struct InspectedDrain {
       last = health.isWell ? emptiness : nil
       if let queue = queues.first(where: { !emptiness.isVerified($0.id) }) {
         let found = laggards[queue.id] ?? emptiness.event(for: queue.id, health, before: nil).detail
-        tellWaiting("the \(queue.kind.displayName) queue is not empty yet: \(found)", deadline)
+        tellWaiting("\(queue.title) is not empty yet: \(found)", deadline)
       } else if !health.isWell {
         tellWaiting(health.complaints.joined(separator: "; "), deadline)
       }

@@ -40,8 +40,8 @@ struct PassiveDrain {
       if isFlushed || deadline.hasPassed(at: clock.now()) { return tell(now.evidence) }
       last = now
       if let place = now.evidence.firstIndex(where: { !$0.provesEmptiness }) {
-        let type = plan.queueDescriptions[place].kind.displayName
-        tellWaiting("the \(type) queue is not empty yet: \(now.evidence[place])", deadline)
+        let queue = plan.queueDescriptions[place]
+        tellWaiting("\(queue.title) is not empty yet: \(now.evidence[place])", deadline)
       }
     }
   }

@@ -20,6 +20,14 @@ import VirtualWorld
     return try VirtualRun(plan, script: script).run()
   }
 
+  @Test(arguments: [
+    (QueueKind.plain, "plain", "the classic queue"), (.stream, "stream", "the stream"),
+    (.quorum, "orders", "the quorum queue orders"),
+  ])
+  func progressTellsQueuesOfOneTypeApart(kind: QueueKind, name: String, title: String) {
+    #expect(QueueDescription(id: QueueID(0), name: name, kind: kind).title == title)
+  }
+
   /// When the drain of the sample begins, if nothing else happens.
   private func drainBegins() throws -> Instant {
     try #require(try run().history.began(.drain))

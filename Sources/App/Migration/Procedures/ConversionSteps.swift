@@ -79,7 +79,7 @@ struct ConversionSteps {
       "divert", "Divert the bindings",
       "From now on, publishes and dead letters collect in the holding queues, so even a queue "
         + "that never empties can be emptied. A binding that a client adds is diverted too. The "
-        + "way back of the pause restores the bindings.")
+        + "rollback of the pause restores the bindings.")
     step.commands = ["divert_bindings \(queues)"]
     step.restart = pause.id
     return step

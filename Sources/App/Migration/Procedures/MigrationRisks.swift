@@ -44,7 +44,7 @@ struct MigrationRisks {
         + "policies, which spread their leaders and turn reject-publish-dlx into reject-publish. "
         + "Arguments and policy keys that the new type or version refuses are removed. Clients "
         + "may redeclare a quorum queue as a classic one; on 3.x that sets the default queue type "
-        + "of a virtual host that has none. The way back keeps those two settings. Unlike a "
+        + "of a virtual host that has none. A rollback keeps those two settings. Unlike a "
         + "classic queue, a quorum queue obeys a policy's delivery-limit and dead-letter-strategy, "
         + "and may accept a few messages beyond a reject-publish limit.")
   }

@@ -45,7 +45,7 @@ package enum OperatorAction: String, CaseIterable, Sendable {
     case .resumeConsumers: "Start the consumers of these queues again."
     case .pausePublishers: "Stop the publishers that send to these queues by name."
     case .resumePublishers: "Start the other clients of these queues again."
-    case .approve: "There is no way back after this step. Make sure that your applications work."
+    case .approve: "This step cannot be rolled back. Make sure that your applications work."
     case .stopConsumers: "Stop all consumers of this cluster."
     case .startConsumers: "Start the consumers with the address of this cluster."
     case .movePublishers: "Restart the publishers with the address of this cluster."

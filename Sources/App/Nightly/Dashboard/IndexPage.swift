@@ -35,7 +35,7 @@ struct IndexPage {
     let link = Markup.tag("a", ["href": DashboardPage.address(of: id, anchor: "runs")], "All runs")
     let content: [Markup] = [
       NightOverview(summary: last).markup(link: link, cards: cards),
-      DashboardPage.section("Configurations by night", id: "grid", [legend, grid, earlierNights]),
+      DashboardPage.section("Matrix cells by night", id: "grid", [legend, grid, earlierNights]),
       trends,
     ]
     return DashboardPage.text(title: "Stoat nightly: " + last.headline, content)
@@ -69,7 +69,7 @@ struct IndexPage {
     let head = Markup.tag("thead", [:], Markup.tag("tr", [:], joining: headings))
     let body = Markup.tag("tbody", [:], joining: histories.map { row(of: $0) })
     let table = Markup.tag("table", ["class": "grid"], head, body)
-    return Markup.scrolling(table, label: "Configurations by night")
+    return Markup.scrolling(table, label: "Matrix cells by night")
   }
 
   private func row(of history: CellHistory) -> Markup {

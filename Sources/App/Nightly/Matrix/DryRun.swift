@@ -10,7 +10,7 @@ package enum DryRun {
   ) throws -> String {
     let runs = plan.runs.filter { shard?.owns($0, in: plan) ?? true }
     let byCell = Dictionary(grouping: runs.filter { $0.purpose != .canary }, by: \.cell)
-    var lines = [row("Cell", "Runs", "Each", "Configuration")]
+    var lines = [row("Cell", "Runs", "Each", "Options")]
     var (total, longest) = (Duration.zero, Duration.zero)
     for runnable in cells where plan.cells.contains(where: { $0.id == runnable.cell.id }) {
       guard let own = byCell[runnable.cell.id], let first = own.first else { continue }

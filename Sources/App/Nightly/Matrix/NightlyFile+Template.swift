@@ -26,7 +26,7 @@ extension NightlyFile {
 
     # Each combination of values is a cell. Any option of stoat compare can be an axis.
     matrix:
-      # Names from stoat scenarios, YAML files, or all for each library scenario that can run.
+      # Names from stoat scenarios, YAML files, or all (which does not include replication).
       # split-brain compares the queue types. replication is a suite that aims at the rules of Raft
       # and of mirroring; it needs RabbitMQ 3.13 or later to prove which of them it exercised.
       scenario: [split-brain, replication]

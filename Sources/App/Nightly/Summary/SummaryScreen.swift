@@ -40,7 +40,7 @@ struct SummaryScreen {
     let rules = summary.rulesWarning == nil ? "" : " under earlier rules"
     let title = "Night \(night.plan.id)\(shard): \(summary.resultWord)\(rules)"
     var facts: [String] = [
-      Readable.counted(summary.cells.count, "configuration"),
+      Readable.counted(summary.cells.count, "matrix cell"),
       "took \(Readable.duration(night.status.elapsed))",
     ]
     if summary.canary != .notRun { facts.append("canary \(summary.canary.rawValue)") }
@@ -98,7 +98,7 @@ struct SummaryScreen {
     let idle = summary.cells.filter { $0.state == .notRun }
     if !idle.isEmpty {
       let labels = Self.firstFew(idle.map(\.cell.label))
-      items.append("No finished run in \(Readable.counted(idle.count, "configuration")): \(labels)")
+      items.append("No finished run in \(Readable.counted(idle.count, "matrix cell")): \(labels)")
     }
     return .section("Incomplete", [.list(texts: items.map { Readable.shortened($0, to: 400) })])
   }

@@ -20,6 +20,7 @@ struct HelpLayout {
     let topics = HelpTopic.allCases.map(\.rawValue).joined(separator: "|")
     let footer = """
       More: stoat help COMMAND|\(topics)
+      Version: stoat --version
       Manual: share/doc/stoat/README.md of the installation (under /usr for a .deb)
       """
     return ([Stoat.configuration.abstract] + Stoat.paragraphs + groups + [footer]).joined(

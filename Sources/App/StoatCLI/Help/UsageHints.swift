@@ -16,7 +16,7 @@ enum UsageHints {
   /// A guess is answered with those options of its row that the command has.
   private static let optionSynonyms: [(meant: [String], guesses: [String])] = [
     (["budget", "time-limit", "load"], ["duration", "time", "timeout", "time-limit"]),
-    (["queue-types", "kinds"], ["queue-type", "type", "types", "kind"]),
+    (["queue-types"], ["queue-type", "type", "types", "kind"]),
     (["target-version"], ["target", "to"]),
     (["jobs"], ["parallel", "workers", "concurrency"]),
     (["scenario"], ["fault", "faults", "nemesis"]), (["rabbitmq-conf"], ["config", "conf"]),
@@ -51,7 +51,8 @@ enum UsageHints {
       let meant = optionSynonyms.filter { $0.guesses.contains(name) }.flatMap(\.meant).filter(
         known.contains)
       if meant.isEmpty { continue }
-      return "unknown option --\(name); did you mean --\(meant.joined(separator: " or --"))?"
+      let options = meant.map { $0 == "queue-types" ? $0 + " (formerly --kinds)" : $0 }
+      return "unknown option --\(name); did you mean --\(options.joined(separator: " or --"))?"
     }
     guard known.contains("scenario") || known.contains("definitions"),
       let word = arguments.dropFirst(path.words.count).first, !word.hasPrefix("-")

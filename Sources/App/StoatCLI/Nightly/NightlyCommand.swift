@@ -15,7 +15,7 @@ import Systems
 struct NightlyCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "nightly",
-    abstract: "Run a matrix of configurations and report what changed.",
+    abstract: "Run a matrix of tests and report what changed.",
     usage: """
       stoat nightly FILE [OPTIONS]
       stoat nightly [FILE] [--store DIR] --merge [SHARD-STORE...]
@@ -24,7 +24,7 @@ struct NightlyCommand: AsyncParsableCommand {
       """,
     discussion: """
       Validates the whole file, then runs a canary, the seeds that failed earlier, and each \
-      configuration in turn. The same command resumes an interrupted night and repeats no finished \
+      matrix cell in turn. The same command resumes an interrupted night and repeats no finished \
       run. The store has the dashboard, index.html, and the last night's summary in latest/. To \
       accept a finding, add it under accepted in the file.
 

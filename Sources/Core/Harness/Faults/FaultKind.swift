@@ -240,7 +240,7 @@ extension FaultKind {
     case .drain: "Enters maintenance mode"
     case .revive: "Leaves maintenance mode"
     case .enableFeatureFlags:
-      "Enables the stable feature flags for good; needs an `upgrade` in the scenario"
+      "Enables the stable feature flags permanently; needs an `upgrade` in the scenario"
     case .killForever:
       "Kills the target for the rest of the run; a majority must survive, or the plan or step fails"
     case .resetLinks:

@@ -10,7 +10,7 @@ usage: migrate.sh --check                       check the cluster, and change no
        migrate.sh [--until STEP] [--confirm]    run the remaining steps
        migrate.sh --back [--confirm]            undo the steps, the last one first
        migrate.sh --list                        show the steps and which are done
-       migrate.sh --clean-up                    remove the progress, the way back and the modules
+       migrate.sh --clean-up                    remove the progress, rollback data and modules
 
 The script stops at the first failed check. Run it again to resume. When a step needs an operator,
 it asks on the terminal; without one it exits with 3, and --confirm then says that it is done.
@@ -120,7 +120,7 @@ undo_steps() {
     say "This cluster has no step to undo."
     return
   fi
-  has_part undo "${steps[index]}" || die "there is no way back after the step ${steps[index]}"
+  has_part undo "${steps[index]}" || die "no rollback is possible after the step ${steps[index]}"
   position="undoing ${steps[index]}"
   for (( ; index >= 0; index--)); do
     step=${steps[index]} next=''

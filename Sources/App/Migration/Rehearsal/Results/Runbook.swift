@@ -66,7 +66,7 @@ package struct Runbook {
     return [
       "Until the upgrade is over, a crash or partition can hit a known bug of RabbitMQ, which may "
         + "lose messages. Blue-green creates quorum queues on the old version only for queues "
-        + "with a length limit, and for the way back. "
+        + "with a length limit, and for a rollback. "
         + bugs.map { "\($0.title) (\($0.versions))." }.joined(separator: " ")
     ]
   }
@@ -128,11 +128,11 @@ package struct Runbook {
       .text(
         "After every step, the script verifies the type, effective policy and bindings of the "
           + "queues. It stops at the first failed check, and resumes where it stopped. In the end "
-          + "it prints how the transfer of each queue was proved."),
+          + "it prints how the transfer of each queue was verified."),
       .paragraph(
         RichText(
           markdown: "`--until STEP` stops after a step. `--back` undoes the steps, the last one "
-            + "first. It cannot pass a step that has no way back, so the script asks before it "
+            + "first. It cannot pass a step that is irreversible, so the script asks before it "
             + "enables feature flags.")),
       .paragraph(
         RichText(
@@ -150,9 +150,9 @@ package struct Runbook {
     }
     let back: [Block] =
       switch step.wayBack {
-      case nil: [.paragraph(.strong("There is no way back."))]
-      case []?: [.paragraph(.strong("Way back:") + " nothing needs to be undone.")]
-      case let lines?: part("Way back", lines)
+      case nil: [.paragraph(.strong("This step cannot be rolled back."))]
+      case []?: [.paragraph(.strong("Rollback:") + " nothing needs to be undone.")]
+      case let lines?: part("Rollback", lines)
       }
     let commands =
       part("Commands", step.before + step.commands) + part("Check", step.check) + back
@@ -160,7 +160,7 @@ package struct Runbook {
       "\(number). \(step.id): \(step.title)",
       [
         .text(step.reason),
-        .page([.fold("Commands, check and way back", commands)], otherwise: commands),
+        .page([.fold("Commands, check and rollback", commands)], otherwise: commands),
       ])
   }
 

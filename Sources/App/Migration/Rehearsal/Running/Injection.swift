@@ -47,7 +47,7 @@ package struct Injection: Hashable, Sendable, CustomStringConvertible {
     guard kind == .back,
       let final = procedure.steps[first...last].first(where: { $0.wayBack == nil })
     else { return nil }
-    return "there is no way back after the step \(final.id)"
+    return "no rollback is possible after the step \(final.id)"
   }
 }
 

@@ -38,7 +38,7 @@ extension Witness {
 
 extension GuaranteeFacts {
   static let clusterRecovers = GuaranteeFacts(
-    promise: "the cluster is whole again after the last fault",
+    promise: "all nodes rejoin the cluster after the last fault",
     needs: "nodes that Stoat can poll",
     violation: "The cluster stayed partitioned, or a node stayed down, after the last fault.",
     excerpt: ExcerptRules(
