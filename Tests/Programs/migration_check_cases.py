@@ -1,6 +1,5 @@
 """What the script must notice or report before it does harm."""
 
-import itertools
 import json
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -122,39 +121,49 @@ def boot_definitions(operator):
     app.expect_no_loss()
 
 
-def dead_letter_precedence(operator):
-    """Every mix of arguments and policy. Only at-least-once keeps an unroutable dead letter."""
-    app = operator.begin(IN_PLACE)
-    app.add_queue("orders")
-    app.add_exchange("nowhere")
+def add_retry_queues(operator, app):
+    """Classic and quorum queues with every mix of arguments and policy. Returns their names."""
     strategies = [{}] + [{"dead-letter-strategy": f"at-{way}-once"} for way in ("least", "most")]
     overflows = [{}, {"overflow": "reject-publish"}, {"overflow": "drop-head"}]
-    choices = [strategy | overflow for strategy in strategies for overflow in overflows]
-    retry = {"message-ttl": 1, "dead-letter-exchange": "nowhere"}
-    for number, policy in enumerate(choices):
-        app.set_policy(f"retry-{number}", f"^retry-{number}-", retry | policy, mirroring={})
-    queues = {}
-    for (row, _), (column, own) in itertools.product(enumerate(choices), repeat=2):
-        name = f"retry-{row}-{column}"
-        queues[name] = own
-        app.add_queue(name, {"x-queue-type": "quorum"} | {f"x-{key}": own[key] for key in own})
-    operator.export()
-    run = operator.run("--check")
-    named = {name for name in queues if run.says(f"{name} in {app.vhost} dead-letters at most once")}
+    mixes = [strategy | overflow for strategy in strategies for overflow in overflows]
+    declarations = [mix | {"queue-type": "quorum"} for mix in mixes]
+    declarations += [*overflows, {"overflow": "reject-publish-dlx"}]
+    app.add_exchange("nowhere")
+    names = []
+    for row, mix in enumerate(mixes):
+        policy = {"pattern": f"^retry-{row}-", "priority": 9, "apply-to": "quorum_queues"}
+        policy["definition"] = mix | {"dead-letter-exchange": "nowhere"}
+        operator.old.api(f"policies/{app.vhost}/retry-{row}", "PUT", policy)
+        for column, declaration in enumerate(declarations):
+            names.append(f"retry-{row}-{column}")
+            arguments = {f"x-{key}": value for key, value in declaration.items()}
+            app.add_queue(names[-1], arguments | {"x-message-ttl": 1})
+    return names
 
-    for name in queues:
-        app.send(Flow(name), 1)
+
+def dead_letter_precedence(operator):
+    """The check and the stop name exactly the queues that drop an unroutable dead letter."""
+    app = operator.begin(IN_PLACE)
+    queues = add_retry_queues(operator, app)
+    operator.export()
+
+    def named(run):
+        return {name for name in queues if run.says(f"{name} in {app.vhost} dead-letters at most")}
 
     def dropping():
         depths = operator.old.depths(app.vhost)
         return {name for name in queues if depths[name] == 0}
 
-    # An overflow that only the policy corrects is named too, because versions differ in it.
-    certain = {name for name in named if queues[name].get("overflow") != "drop-head"}
-    wait_for(lambda: certain <= dropping(), "the named queues to drop their dead letters", 60)
-    missed = sorted(dropping() - named)
-    assert not missed, f"--check missed {missed}"
-    assert named and named != set(queues), f"--check named {len(named)} queues"
+    predicted = named(operator.run("--check").expect_success())
+    operator.migrate().expect_success()
+    stop = operator.run()
+    stop.expect_stop("dead-letters at most once")
+    assert named(stop) == predicted, f"--check and the stop differ in {named(stop) ^ predicted}"
+    for name in queues:
+        app.send(Flow(name), 1)
+    wait_for(lambda: predicted <= dropping(), "the named queues to drop their dead letters", 60)
+    assert dropping() == predicted, f"the script missed {dropping() - predicted}"
+    assert predicted != set(queues), "no queue kept its dead letter"
 
 
 CASES = {

@@ -48,7 +48,8 @@ struct UpgradeSteps {
   /// What the first step of a procedure checks for its upgrades.
   static func preflight(_ procedure: inout Procedure) -> [String] {
     guard let target = procedure.path.dropFirst().last else { return [] }
-    return ["check_boot note " + refusals(of: target, in: &procedure)]
+    let boot = "check_boot note " + refusals(of: target, in: &procedure)
+    return [boot, "name_retry_queues " + ExpectedDefinitions.fileName]
       + (procedure.nodes > 1 ? ["show_node_order"] : [])
   }
 

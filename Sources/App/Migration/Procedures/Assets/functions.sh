@@ -96,6 +96,12 @@ replace_stalled_replicas() { while_waiting='' ask old replicas replace_stalled; 
 # refuses, in each node's configuration and in the definitions that it loads at boot.
 check_boot() { ask old upgrade check_boot "$@"; }
 
+# name_retry_queues FILE: prints the queues that, once converted, can lose dead letters in a restart.
+name_retry_queues() {
+  read_file "$1"
+  ask old hazards retry_queues "$json"
+}
+
 # show_node_order: MIGRATE_NODES names each node once, or is not set.
 show_node_order() { ask old upgrade check_order "${MIGRATE_NODES:-}"; }
 

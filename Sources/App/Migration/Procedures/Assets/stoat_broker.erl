@@ -5,7 +5,8 @@
 -export([resource/1, exists/1, lookup/1, name/1, type/1, queues/0]).
 -export([outlives_clients/1, is_lasting/1, is_ignored/1]).
 -export([policy/1, setting/2, length_limit/1, delivery_limit/1, depth/1, total/1, consumers/1]).
--export([values/2, values/3, bindings/1, import/1, counters/0, counted_since/3, has_restarted/2]).
+-export([values/2, arguments/2]).
+-export([bindings/1, import/1, counters/0, counted_since/3, has_restarted/2]).
 -import(stoat_command, [wait/2, stop/2, label/1]).
 
 %% The user that RabbitMQ's log and events name.
@@ -112,11 +113,10 @@ policy(Found) ->
     end.
 
 %% The values of a key in the arguments and in the policy.
-values(Key, Found) -> values(Key, Found, policy(Found)).
+values(Key, Found) -> arguments(Key, Found) ++ maps:values(maps:with([Key], policy(Found))).
 
-values(Key, Found, Policy) ->
-    [Value || {<<"x-", Name/binary>>, _, Value} <- amqqueue:get_arguments(Found), Name =:= Key]
-        ++ maps:values(maps:with([Key], Policy)).
+arguments(Key, Found) ->
+    [Value || {<<"x-", Name/binary>>, _, Value} <- amqqueue:get_arguments(Found), Name =:= Key].
 
 %% The lower of the argument and the policy, or infinity.
 setting(Key, Found) -> lists:min([infinity | [Value || Value <- values(Key, Found), Value >= 0]]).

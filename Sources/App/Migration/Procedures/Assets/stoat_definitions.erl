@@ -3,7 +3,7 @@
 %% Both are maps of facts. A key is {Kind, Vhost, Name}, and a value is as in a definitions file.
 -export([expect_export/1, expect_import/2, expect_queues/1, expect_parameters/1]).
 -export([differences/0, queue_differences/0, holding_policy/0, parameters_in/1, plain/1]).
--export([expect_bindings/0, is_overwritten/1, captured_by/1, foreign/1]).
+-export([expect_bindings/0, is_overwritten/1, captured_by/1, foreign/1, conversions/1]).
 -import(stoat_command, [text/2, label/1]).
 -import(stoat_record, [fetch/1]).
 
@@ -109,10 +109,13 @@ expect_export(File) ->
         shovels => maps:from_list(
             [{{Vhost, Name}, Shovels} || {Vhost, Name, #{<<"shovels">> := [_ | _] = Shovels}}
                                              <- entries(<<"queues">>, File)]),
-        converted => maps:from_list(
-            [{{Vhost, Name}, Policy} || {Vhost, Name, #{<<"policy">> := Policy}}
-                                            <- entries(<<"converted">>, File)])}),
+        converted => conversions(File)}),
     compare(file_facts(File), maps:filter(fun({Kind, _, _}, _) -> is_binary(Kind) end, Live)).
+
+%% The queues that become quorum queues, each with its policy as one.
+conversions(File) ->
+    maps:from_list([{{Vhost, Name}, Policy}
+                    || {Vhost, Name, #{<<"policy">> := Policy}} <- entries(<<"converted">>, File)]).
 
 %% For the new cluster. Old is the record of the old one. What else the new cluster has is not ours.
 expect_import(File, #{expected := Old} = Record) ->

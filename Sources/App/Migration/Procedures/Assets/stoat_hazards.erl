@@ -1,7 +1,8 @@
 -module(stoat_hazards).
 %% Finds the queues that would lose messages through the pause or the conversion itself, however
 %% well their transfer goes.
--export([check/1, check_queues/1, bystanders/1, delay_queues/1, is_consumed/1, of_restart/1]).
+-export([check/1, check_queues/1, bystanders/1, delay_queues/1, is_consumed/1]).
+-export([retry_queues/1, of_restart/1]).
 -import(stoat_command, [text/2, label/1]).
 -import(stoat_record, [fetch/1]).
 
@@ -69,30 +70,53 @@ of_queue(Queue) ->
                <<"reject", _/binary>> <- stoat_broker:values(<<"overflow">>, Found)],
     [{{Kind, Queue}, text("~ts ~ts", [label(Queue), Text])} || {Kind, Text} <- Hazards].
 
+%% Names the queues that will stop the upgrade. It reads the export, because --check keeps no record.
+retry_queues([Json]) ->
+    Conversions = stoat_definitions:conversions(rabbit_json:decode(Json)),
+    [stoat_command:note("before the upgrade: ~ts", [Text]) || {_, Text} <- of_restart(Conversions)].
+
 %% A quorum queue sends an at-most-once dead letter even if its target cannot take it, as during an
-%% election or the boot of the only node. Messages keep expiring in a queue that nobody consumes.
-of_restart(Found) ->
-    Queue = stoat_broker:name(Found),
-    HasTTL = is_integer(stoat_broker:setting(<<"message-ttl">>, Found)),
+%% election or the boot of the only node. Conversions are those that come before the restart.
+of_restart(Conversions) ->
     [{{dead_letters_at_restart, Queue},
       text("~ts dead-letters at most once, so it can lose messages that expire while a node "
-           "restarts; give it the at-least-once strategy and the overflow reject-publish, with no "
-           "argument or policy that says otherwise, or pause its publishers until it is empty and "
-           "accept this", [label(Queue)])}
-     || stoat_broker:values(<<"dead-letter-exchange">>, Found) =/= [],
-        not dead_letters_at_least_once(Found),
-        case is_consumed(Queue) of
-            true -> HasTTL andalso stoat_broker:members() =:= [node()];
-            false -> HasTTL orelse stoat_broker:total(Queue) > 0
-        end].
+           "restarts; pause its publishers until it is empty and accept this, or give it "
+           "dead-letter-strategy at-least-once and overflow reject-publish, in a policy for quorum "
+           "queues that repeats its current one without the ha- keys", [label(Queue)])}
+     || Found <- stoat_broker:queues(), Queue <- [stoat_broker:name(Found)],
+        Values <- quorum_settings(Found, Conversions),
+        dead_letters_at_most_once(Values), expires_during_restart(Queue, Values)].
 
-%% The argument decides the strategy. Which source decides the overflow depends on the version, so
-%% argument and policy must agree on it.
-dead_letters_at_least_once(Found) ->
-    Policy = case conversion(Found) of [#{} = Later] -> Later; _ -> stoat_broker:policy(Found) end,
-    Values = fun(Key) -> stoat_broker:values(Key, Found, Policy) end,
-    lists:prefix([<<"at-least-once">>], Values(<<"dead-letter-strategy">>))
-        andalso lists:usort(Values(<<"overflow">>)) =:= [<<"reject-publish">>].
+%% A function that gives a key's values in the arguments and then in the policy, once the queue is
+%% a quorum queue; an empty list if it will not be one.
+quorum_settings(Found, Conversions) ->
+    case {stoat_broker:type(Found), maps:find(stoat_broker:name(Found), Conversions)} of
+        {<<"quorum">>, _} -> [fun(Key) -> stoat_broker:values(Key, Found) end];
+        {<<"classic">>, {ok, Predicted}} ->
+            Policy = case Predicted of null -> stoat_broker:policy(Found); _ -> Predicted end,
+            [fun(Key) ->
+                 [converted_argument(Value) || Value <- stoat_broker:arguments(Key, Found)]
+                     ++ maps:values(maps:with([Key], Policy))
+             end];
+        _ -> []
+    end.
+
+converted_argument(<<"reject-publish-dlx">>) -> <<"reject-publish">>;
+converted_argument(Value) -> Value.
+
+%% The argument has precedence for the strategy, and the policy for the overflow.
+dead_letters_at_most_once(Values) ->
+    Values(<<"dead-letter-exchange">>) =/= []
+        andalso not (lists:prefix([<<"at-least-once">>], Values(<<"dead-letter-strategy">>))
+                     andalso lists:suffix([<<"reject-publish">>], Values(<<"overflow">>))).
+
+%% Messages may have their own expiration. Consumers can stay only if there is another node.
+expires_during_restart(Queue, Values) ->
+    HasTTL = Values(<<"message-ttl">>) =/= [],
+    case is_consumed(Queue) of
+        true -> HasTTL andalso stoat_broker:members() =:= [node()];
+        false -> HasTTL orelse stoat_broker:total(Queue) > 0
+    end.
 
 %% A temporary queue without bindings can get messages only by name, as replies are sent.
 reply_queues(<<"in-place">>) -> [];

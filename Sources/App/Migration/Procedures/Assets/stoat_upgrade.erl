@@ -94,23 +94,18 @@ risks_of_stop(Found, Queue) ->
         || length(stoat_broker:members()) > 1, stoat_broker:is_lasting(Found),
            not maps:is_key(Queue, stoat_record:fetch(diverted))].
 
-%% Looks in the files of each node for what Version refuses at boot, and for queues that the restart
-%% endangers. Level is "note" or "stop".
+%% Looks in the files of each node for what Version refuses at boot. Level is "note", or "stop",
+%% which also stops for the queues that the restart endangers.
 %% Words are the refused keys of policies and, after an empty word, those of rabbitmq.conf.
 check_boot([Level, Version | Words]) ->
     {PolicyKeys, [<<>> | ConfKeys]} = lists:splitwith(fun(Word) -> Word =/= <<>> end, Words),
-    Later = case Level of <<"note">> -> stoat_record:fetch(converted); <<"stop">> -> #{} end,
     Findings = [{{boot, Node, Problem},
                  text("~s would not start on ~s, because ~ts", [Node, Version, Problem])}
                 || Node <- stoat_broker:members(),
-                   Problem <- boot_problems(Node, settings(Node), PolicyKeys, ConfKeys)]
-        ++ [Finding || Found <- stoat_broker:queues(),
-                       stoat_broker:type(Found) =:= <<"quorum">>
-                           orelse maps:is_key(stoat_broker:name(Found), Later),
-                       Finding <- stoat_hazards:of_restart(Found)],
+                   Problem <- boot_problems(Node, settings(Node), PolicyKeys, ConfKeys)],
     case Level of
         <<"note">> -> [note("before the upgrade: ~ts", [Text]) || {_, Text} <- Findings];
-        <<"stop">> -> stoat_progress:report(Findings)
+        <<"stop">> -> stoat_progress:report(Findings ++ stoat_hazards:of_restart(#{}))
     end.
 
 read(Node, Path) -> [Bytes || {ok, Bytes} <- [stoat_broker:call(Node, file, read_file, [Path])]].
