@@ -8,6 +8,7 @@ from local_cluster import wait_for
 from migration_application import MIRRORED, Application
 from migration_clients import Flow
 from migration_operator import BLUE_GREEN, IN_PLACE, SHORT_TIMEOUT
+from pika import BasicProperties
 from pika.exceptions import AMQPError
 from single_node import LOOPBACK
 
@@ -166,6 +167,44 @@ def dead_letter_precedence(operator):
     assert predicted != set(queues), "no queue kept its dead letter"
 
 
+def unseen_expiry(operator):
+    """--check names every queue that drops a dead letter, although it sees no expiry."""
+    app = operator.begin(IN_PLACE)
+    app.add_exchange("nowhere")
+    letters = {"x-dead-letter-exchange": "nowhere"}
+    safe = {"dead-letter-strategy": "at-least-once", "overflow": "reject-publish"}
+    queues = {
+        "converted": letters,
+        "quorum": letters | {"x-queue-type": "quorum"},
+        "safe-converted": letters,
+        "safe-classic": letters | {"x-max-priority": 5},
+    }
+    for name, arguments in queues.items():
+        app.add_queue(name, arguments)
+    app.add_queue("orders")
+    policy = {"pattern": "^safe-", "priority": 9, "apply-to": "queues", "definition": safe}
+    operator.old.api(f"policies/{app.vhost}/safe", "PUT", policy)
+    operator.export()
+
+    def named(run):
+        names = [*queues, "orders"]
+        return {name for name in names if run.says(f"may lose dead letters: {name} in {app.vhost}")}
+
+    def dropping():
+        depths = operator.old.depths(app.vhost)
+        return {name for name in queues if depths[name] == 0}
+
+    predicted = named(operator.run("--check").expect_success())
+    operator.migrate().expect_success()
+    with app.channel() as channel:
+        channel.confirm_delivery()
+        for name in queues:
+            channel.basic_publish("", name, b"", BasicProperties(expiration="1"))
+    wait_for(lambda: predicted <= dropping(), "the named queues to drop their dead letters", 60)
+    assert dropping() == predicted, f"--check missed {dropping() - predicted}"
+    assert predicted != set(queues), "no queue kept its dead letter"
+
+
 CASES = {
     "check-only-reads": check_only_reads,
     "accept-difference": accept_difference,
@@ -174,4 +213,5 @@ CASES = {
     "malformed-uri": malformed_uri,
     "boot-definitions": boot_definitions,
     "dead-letter-precedence": dead_letter_precedence,
+    "unseen-expiry": unseen_expiry,
 }

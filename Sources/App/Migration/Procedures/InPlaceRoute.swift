@@ -36,7 +36,8 @@ struct InPlaceRoute {
     addUpgrades(Array(procedure.path[before...]), protecting: classic.filter { !$0.moves })
     let checks = ["name_bystanders", "require_headroom all"].map { "\($0) \(batches.asBatches)" }
     let upgradeChecks = UpgradeSteps.preflight(&procedure)
-    procedure.addPreflight(of: topology, checks: checks + upgradeChecks)
+    // A finding of the last check ends the step, so the notes about the upgrade come first.
+    procedure.addPreflight(of: topology, checks: upgradeChecks + checks)
   }
 
   private mutating func addPreparation() {

@@ -33,10 +33,7 @@ struct MigrationRisks {
       "These queues keep at-most-once dead-lettering, so a dead letter can be lost while its "
         + "target elects a leader or a node restarts. The at-least-once strategy prevents that, "
         + "but then unroutable dead letters stay, and block those behind them",
-      durable.filter {
-        !$0.deadLetterTargets.isEmpty
-          && $0.settings["dead-letter-strategy"] != .string("at-least-once")
-      })
+      durable.filter { !$0.deadLetterTargets.isEmpty && !Self.deadLettersAtLeastOnce($0) })
     addLinks(of: topology, isInPlace: isInPlace)
     addClients(of: procedure, topology)
     sentences.append(
@@ -47,6 +44,13 @@ struct MigrationRisks {
         + "of a virtual host that has none. A rollback keeps those two settings. Unlike a "
         + "classic queue, a quorum queue obeys a policy's delivery-limit and dead-letter-strategy, "
         + "and may accept a few messages beyond a reject-publish limit.")
+  }
+
+  /// RabbitMQ ignores the strategy on a classic queue, and with the overflow `drop-head`.
+  private static func deadLettersAtLeastOnce(_ queue: MigrationTopology.Queue) -> Bool {
+    (queue.moves || !queue.isClassic)
+      && queue.settings["dead-letter-strategy"] == .string("at-least-once")
+      && queue.settings["overflow"] == .string("reject-publish")
   }
 
   private mutating func addLimits(of queues: [MigrationTopology.Queue]) {

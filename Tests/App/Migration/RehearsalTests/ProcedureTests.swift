@@ -101,6 +101,23 @@ import Testing
     }
   }
 
+  @Test func theRisksNameQueuesWhoseAtLeastOnceStrategyHasNoEffect() async throws {
+    let letters: [JSONMember] = [
+      JSONMember("x-dead-letter-exchange", ""), JSONMember("x-dead-letter-routing-key", "late"),
+      JSONMember("x-dead-letter-strategy", "at-least-once"),
+    ]
+    let quorum = JSONMember("x-queue-type", "quorum")
+    let rejects = JSONMember("x-overflow", "reject-publish")
+    let export = export([
+      ("classic", .object(letters + [rejects, JSONMember("x-max-priority", 5)])),
+      ("drop-head", .object(letters + [quorum])), ("late", [:]),
+      ("safe", .object(letters + [quorum, rejects])),
+    ])
+    let risks = try await plan(export).procedure.risks
+    let risk = try #require(risks.first { $0.contains("keep at-most-once dead-lettering") })
+    #expect(risk.hasSuffix(": classic, drop-head."))
+  }
+
   @Test(arguments: ["in-place", "blue-green"])
   func theDeadLetterStrategyStays(route: String) async throws {
     let source: JSONValue = ["x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead"]

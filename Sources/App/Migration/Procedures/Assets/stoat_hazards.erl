@@ -70,19 +70,37 @@ of_queue(Queue) ->
                <<"reject", _/binary>> <- stoat_broker:values(<<"overflow">>, Found)],
     [{{Kind, Queue}, text("~ts ~ts", [label(Queue), Text])} || {Kind, Text} <- Hazards].
 
-%% Names the queues that will stop the upgrade. It reads the export, because --check keeps no record.
+%% Names the queues that will stop the upgrade, and then all others that dead-letter at most once:
+%% nothing shows whether their messages will expire. It reads the export, because --check keeps no
+%% record.
 retry_queues([Json]) ->
     Conversions = stoat_definitions:conversions(rabbit_json:decode(Json)),
-    [stoat_command:note("before the upgrade: ~ts", [Text]) || {_, Text} <- of_restart(Conversions)].
+    Findings = of_restart(Conversions),
+    [stoat_command:note("before the upgrade: ~ts", [Text]) || {_, Text} <- Findings],
+    Named = maps:from_list([{Queue, true} || {{_, Queue}, _} <- Findings]),
+    [stoat_command:note("may lose dead letters: ~ts, if its messages expire or are rejected while "
+                        "a node restarts", [label(Queue)])
+     || Found <- stoat_broker:queues(), stoat_broker:outlives_clients(Found),
+        Queue <- [stoat_broker:name(Found)], not maps:is_key(Queue, Named),
+        can_drop_dead_letters(Found, Conversions)].
+
+%% A classic queue has no at-least-once strategy.
+can_drop_dead_letters(Found, Conversions) ->
+    case quorum_settings(Found, Conversions) of
+        [Values] -> dead_letters_at_most_once(Values);
+        [] -> stoat_broker:type(Found) =:= <<"classic">>
+                  andalso stoat_broker:values(<<"dead-letter-exchange">>, Found) =/= []
+    end.
 
 %% A quorum queue sends an at-most-once dead letter even if its target cannot take it, as during an
 %% election or the boot of the only node. Conversions are those that come before the restart.
 of_restart(Conversions) ->
     [{{dead_letters_at_restart, Queue},
       text("~ts dead-letters at most once, so it can lose messages that expire while a node "
-           "restarts; pause its publishers until it is empty and accept this, or give it "
-           "dead-letter-strategy at-least-once and overflow reject-publish, in a policy for quorum "
-           "queues that repeats its current one without the ha- keys", [label(Queue)])}
+           "restarts; pause its publishers until the upgrade is over and accept this once it is "
+           "empty, or give it dead-letter-strategy at-least-once and overflow reject-publish, in a "
+           "policy for quorum queues that repeats its current one without the ha- keys",
+           [label(Queue)])}
      || Found <- stoat_broker:queues(), Queue <- [stoat_broker:name(Found)],
         Values <- quorum_settings(Found, Conversions),
         dead_letters_at_most_once(Values), expires_during_restart(Queue, Values)].
