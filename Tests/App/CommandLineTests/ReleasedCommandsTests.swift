@@ -27,7 +27,7 @@ import Testing
       + subcommands.flatMap { try lines(of: $0, under: path) }
   }
 
-  @Test(arguments: ["4bac84a", "135d704f", "8cb222e7", "42de577c", "14fbb79a"])
+  @Test(arguments: ["4bac84a", "135d704f", "8cb222e7", "42de577c", "14fbb79a", "7635f4f4"])
   func noCommandFlagOrDefaultIsGone(release: String) async throws {
     let dump = try await StoatProgram.run(["--experimental-dump-help"]).output
     var current = try lines(

@@ -17,14 +17,14 @@ package enum TestNeed: Sendable {
 
   /// Why a test with this need cannot run; nil if it can.
   var obstacle: String? {
-    let advice = "select it with --filter, or run make test"
+    let advice = "select it with --filter, or run make test-all"
     switch self {
     case .time: return Self.isFiltered ? nil : "slow in a debug build; \(advice)"
     case .processes: return Self.isFiltered ? nil : "starts processes or waits; \(advice)"
     case .rabbitMQ: return Self.isFiltered ? nil : "starts RabbitMQ; \(advice)"
     case .releaseBuild:
       #if DEBUG
-        return "needs the release build; run make test"
+        return "needs the release build; run make test-all"
       #else
         return nil
       #endif

@@ -1,6 +1,6 @@
 import Glibc
 
-/// The size of a test that repeats. `make test` runs the short form, and `make soak` the full one.
+/// The size of a test that repeats. The gates run the short form, and `make soak` the full one.
 package enum Repetitions {
   package static let areFull = getenv("STOAT_FULL_SIZE") != nil
 

@@ -34,7 +34,7 @@ package struct SchemaValidator {
     _ keyword: String, _ argument: JSONValue, for value: JSONValue, in schema: JSONValue
   ) throws -> Bool {
     switch keyword {
-    case "$schema", "title", "description", "$defs", "then": true
+    case "$schema", "title", "description", "examples", "$defs", "then": true
     case "$ref": try accepts(value, try definition(argument))
     case "not": try !accepts(value, argument)
     case "allOf": try argument.elements.allSatisfy { try accepts(value, $0) }

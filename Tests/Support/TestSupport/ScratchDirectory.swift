@@ -37,4 +37,15 @@ package final class ScratchDirectory: Sendable {
     try LocalHost().write(text, to: file(name), mode: 0o644)
     return file(name)
   }
+
+  /// Extracts an archive from Tests/Fixtures here.
+  package func unpack(_ archive: String) async throws {
+    let fixture = "Tests/Fixtures/" + archive
+    let command = Command(
+      "/bin/tar", ["--no-same-owner", "-xzf", "\(ProjectFiles.root)/\(fixture)"],
+      environment: ["PATH": "/usr/bin:/bin"], workingDirectory: path)
+    guard try await LocalHost().run(command, timeout: .seconds(60)).succeeded else {
+      throw ProjectFiles.Missing(path: fixture)
+    }
+  }
 }

@@ -1,7 +1,7 @@
 import Glibc
 
 /// Which RabbitMQ the tests use. Those that depend on the version are written for 3.10.8, which is
-/// the package of Debian 12. On other systems, `make test` unpacks it into the cache.
+/// the package of Debian 12. On other systems, `make test-build` unpacks it into the cache.
 package enum TestedRabbitMQ {
   /// The user's directory for caches, in which scripts/rabbitmq has one for each version.
   package static var cache: String {

@@ -9,14 +9,6 @@ extension ScratchDirectory {
       "s.yaml", (["name: s", "summary: A test.", "net-tick: 2s"] + lines).joined(separator: "\n"))
   }
 
-  /// Extracts an archive from Tests/Fixtures here.
-  func unpack(_ archive: String) async throws {
-    let command = Command(
-      "/bin/tar", ["--no-same-owner", "-xzf", ProjectFiles.root + "/Tests/Fixtures/" + archive],
-      environment: ["PATH": "/usr/bin:/bin"], workingDirectory: path)
-    try #require(await LocalHost().run(command, timeout: .seconds(60)).succeeded)
-  }
-
   /// Runs stoat here, and returns its output in one line.
   @discardableResult
   func expectRun(
