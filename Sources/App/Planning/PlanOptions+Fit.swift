@@ -51,15 +51,18 @@ extension PlanOptions {
     throw CommandFailure(ExitStatus.corrupt, error.description)
   }
 
-  /// Every step has to begin before the load is over.
+  /// Every step has to begin before the load is over. The user's `--load` is extended for a step
+  /// that waits for its trigger, so it only has to reach the step's earliest start.
   private func checkLoad(of plan: TestPlan) throws {
-    let steps = plan.schedule.steps
-    guard let last = steps.max(by: { $0.trigger.latest < $1.trigger.latest }),
-      last.trigger.latest >= plan.load
-    else { return }
-    let latest = Readable.setting(last.trigger.latest)
-    let time =
-      if case .at = last.trigger { "at \(latest)" } else { "which may begin as late as \(latest)" }
+    let starts =
+      load == nil
+      ? plan.schedule.steps.map { (step: $0, time: $0.trigger.latest) }
+      : plan.schedule.starts(waiting: .zero)
+    guard let (last, start) = starts.max(by: { $0.time < $1.time }), start >= plan.load else {
+      return
+    }
+    let bound = load == nil ? "which may begin as late as" : "which cannot begin before"
+    let time = "\(last.trigger.occasion == nil ? "at" : bound) \(Readable.setting(start))"
     throw CommandFailure.usage(
       "the load phase of \(Readable.setting(plan.load)) ends before the last fault, \(last.id) "
         + "(\(last.fault.name)), \(time): use a longer --load")

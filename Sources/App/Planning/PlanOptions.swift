@@ -245,8 +245,11 @@ package struct PlanOptions: Sendable {
     let (faults, length) = scenario.resolve(seed: seed, netTick: cluster.netTick)
     var resolved = plan(name: name, faults: faults, load: load ?? length)
     resolved.exercises = scenario.exercises.filter { kinds.contains($0.queueType) }
-    // A length that the user gives is exact.
+    // A length that the user gives is exact, unless a step is still waiting for its trigger.
     if load == nil { resolved.loadExtension = scenario.loadExtension ?? .zero }
+    if let load, faults.mayOutlast(load) {
+      resolved.loadExtension = length - load + cluster.bootDeadline
+    }
     let hasTrigger = faults.steps.contains { if case .on = $0.trigger { true } else { false } }
     // The reproduction of a known bug keeps the length with which it was measured.
     let isMeasured =

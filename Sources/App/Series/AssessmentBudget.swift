@@ -41,11 +41,11 @@ package struct AssessmentBudget: Sendable {
 
   /// The length of the load, with the extension that tests `progress` after the last step.
   private static func load(of plan: TestPlan) -> Duration {
-    guard plan.checksProgress else { return plan.load }
-    let lastStep: Duration = plan.schedule.steps.map(\.trigger.latest).max() ?? .zero
+    guard plan.checksProgress else { return plan.expectedLoad }
+    let lastStep: Duration = plan.schedule.expectedLastStart
     let observation: Duration = LivenessPlan(plan).progressDeadline + LivenessPlan.margin
     let tested: Duration = lastStep + settlingTime + observation
-    return min(max(plan.load, tested), plan.load + plan.loadExtension)
+    return min(max(plan.expectedLoad, tested), plan.load + plan.loadExtension)
   }
 
   /// Why a run cannot start now; nil if it fits.

@@ -10,7 +10,9 @@ enum FaultPreview {
   static func show(_ plans: [TestPlan], on system: SystemSpec) async throws {
     var lines: [String] = []
     for plan in plans {
-      lines.append("\(plan.name), seed \(plan.seed), \(plan.load.written) of load:")
+      let bound =
+        plan.tail != nil ? "up to " : plan.schedule.mayOutlast(plan.load) ? "at least " : ""
+      lines.append("\(plan.name), seed \(plan.seed), \(bound)\(plan.load.written) of load:")
       for step in plan.schedule.steps {
         let time = (step.trigger.occasion == nil ? "at " : "by ") + step.trigger.latest.written
         let target = step.fault.target.map { " (\($0.words))" } ?? ""

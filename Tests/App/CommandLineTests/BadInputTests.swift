@@ -25,7 +25,7 @@ import TestSupport
       (["compare", "--require", "quorumm:prefetch"], "did you mean \"quorum\"?"),
       (["plan", "--require", "prefetch", "--not-require", "prefetch"], "prefetch is named twice"),
       (["compare", "--expect", "quorum:prefetch=hled"], "a guarantee is held, violated"),
-      (["plan", "--schedule", "cold-upgrade", "--load", "12s"], "may begin as late as"),
+      (["plan", "--schedule", "cold-upgrade", "--load", "11s"], "cannot begin before"),
       (["compare", "-q", "--runs-directory", "/proc/none"], "cannot create /proc/none"),
       (["heal", "/nonexistent"], "/nonexistent is not a run directory"),
       (["heal", "--runs-directory", "/nowhere"], "cannot look for runs in /nowhere"),

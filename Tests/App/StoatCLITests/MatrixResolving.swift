@@ -46,3 +46,12 @@ func specOfCompare(_ arguments: [String]) async throws -> RunSpec {
     seeds: [input.plan.seed], repetitions: 1, on: system, words: arguments, notices: silence)
   return requests[0].spec
 }
+
+/// Resolves the options of `stoat simulate`, which has no dry run.
+func planSimulation(_ arguments: [String]) async throws {
+  let command = try Simulate.parse(arguments)
+  let input = try SimulationInput(
+    plan: command.plan.input, plantBug: command.plantBug, loseDisk: command.loseDisk,
+    compare: command.compare)
+  _ = try await input.runner(jobs: command.jobs, notices: silence)
+}

@@ -8,10 +8,10 @@ package enum RunEstimate {
   package static func duration(of spec: RunSpec, bootsCluster: Bool) -> Duration {
     let traits = spec.system.traits
     let overhead = traits.runOverhead
-    guard bootsCluster else { return spec.plan.load + overhead }
+    guard bootsCluster else { return spec.plan.expectedLoad + overhead }
     let nodes = max(3, spec.plan.cluster.nodes)
     var total = traits.bootTime * nodes / 3
-    for plan in spec.plans { total += plan.load + overhead }
+    for plan in spec.plans { total += plan.expectedLoad + overhead }
     return total
   }
 }

@@ -134,8 +134,9 @@ extension PlanOptions {
     }
     guard !queueLayers.isEmpty else { return cluster }
     // The control gets what is safe for the longer, faulted run.
-    let planned = scenario.resolve(seed: seed, netTick: cluster.netTick).load
-    let longest = load ?? planned + (scenario.loadExtension ?? .zero)
+    let (faults, planned) = scenario.resolve(seed: seed, netTick: cluster.netTick)
+    let exact = load.flatMap { faults.mayOutlast($0) ? nil : $0 }
+    let longest = exact ?? planned + (scenario.loadExtension ?? .zero)
     for layer in queueLayers {
       let omitted = layer.apply(
         to: &queues, nodes: cluster.nodes, load: longest,
