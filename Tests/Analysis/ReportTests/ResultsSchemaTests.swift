@@ -13,7 +13,7 @@ import Testing
   private let validator: SchemaValidator
 
   init() throws {
-    validator = try SchemaValidator(document: "results.schema.json")
+    validator = try SchemaValidator(document: "results.schema.json").closed
   }
 
   /// A result in which every member is there that there can be.
@@ -54,9 +54,10 @@ import Testing
     result.run.queues[0].latency = QueueLatency(confirm: times, endToEnd: times)
     var findings: [ApplicationFinding] = []
     findings.add(.refused, of: 0, cause: .access, messageID: "order-1", "message 0.1")
-    findings[0].isAccepted = true
+    (findings[0].isAccepted, findings[0].isExplanation) = (true, true)
     let summary = ApplicationSummary(
-      retried: 1, backlogs: [Backlog(queue: "orders", count: 2, hasConsumer: true)], owners: [0])
+      retried: 1, backlogs: [Backlog(queue: "orders", count: 2, hasConsumer: true)], owners: [0],
+      isOfMigration: true, points: [.init(.loseConfirm, of: 0, at: nil)], promised: 3)
     result.run.judgement.application = ApplicationResult(
       programs: [ApplicationRecord.Program("worker")], findings: findings, summary: summary)
     result.run.judgement.traffic = [

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// The stock program opens a run of the example program, and the reverse.
-@Suite(.needs(.processes)) struct ExtendedRunsTests {
+@Suite(.needs(.processes, gate: .extended)) struct ExtendedRunsTests {
   private let fixtures = ProjectFiles.root + "/Tests/Fixtures/"
   private let scratch: ScratchDirectory
 
@@ -41,7 +41,7 @@ import Testing
     let path = try #require(LocalHost().resolvedPath(scratch.file("runs/latest")))
     let results = try #require(LocalHost().readText(path + "/results.json"))
     let document = try JSONValue(parsing: results)
-    #expect(try SchemaValidator(document: "results.schema.json").accepts(document))
+    #expect(try SchemaValidator(document: "results.schema.json").closed.accepts(document))
     #expect(document["run"]?["reproduce"]?.text().contains("prompt-stoat") == true)
 
     let verified = try await extended("verify", path)

@@ -12,7 +12,7 @@ import Testing
   private let validator: SchemaValidator
 
   init() throws {
-    validator = try SchemaValidator(document: "history.schema.json")
+    validator = try SchemaValidator(document: "history.schema.json").closed
   }
 
   private func values(_ lines: [UInt8]) throws -> [JSONValue] {
@@ -38,8 +38,10 @@ import Testing
       history.events.insert(TimedEvent(at: history.events[0].at, event), at: 0)
     }
     let withPlan = HistoryLines.line(of: history.header, promisesEnd: true, plan: .object([]))
-    for value in try values(history.linesWithEnd + withPlan) {
+    let published = try SchemaValidator(document: "history.schema.json")
+    for (number, value) in try values(history.linesWithEnd + withPlan).enumerated() {
       #expect(try validator.accepts(value), "\(value.text())")
+      if number < 2_000 { #expect(try published.accepts(value), "\(value.text())") }
       written.formUnion(try validator.properties(of: value))
     }
     #expect(written.subtracting(validator.properties).sorted() == [])

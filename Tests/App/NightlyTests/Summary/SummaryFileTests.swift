@@ -125,7 +125,7 @@ struct SummaryFileTests {
     try SummaryFiles.write(summary, in: store)
     let bytes = try SmallFile.read(scratch.file("store/nights/night-2/summary.json"))
     let value = try JSONValue(parsing: String(decoding: bytes, as: UTF8.self))
-    let validator = try SchemaValidator(document: "nightly-summary.schema.json")
+    let validator = try SchemaValidator(document: "nightly-summary.schema.json").closed
     #expect(try validator.accepts(value))
     #expect(try validator.properties(of: value) == validator.properties)
     withExtendedLifetime(scratch) {}
@@ -141,7 +141,7 @@ struct SummaryFileTests {
 
   @Test(arguments: words)
   func theSchemaHasTheWordsOfTheProgram(place: String, words: [String]) throws {
-    let validator = try SchemaValidator(document: "nightly-summary.schema.json")
+    let validator = try SchemaValidator(document: "nightly-summary.schema.json").closed
     #expect(validator.words(at: place) == words)
   }
 }
