@@ -88,6 +88,9 @@ package struct ApplicationFinding: Hashable, Sendable, JSONRecord {
   /// The best verdict that a run with it can have.
   package var verdict: Verdict { isAccepted || isExplanation ? .valid : kind.verdict }
 
+  /// Whether it would fail the run as a loss, had a check or the IDs of work not passed.
+  package var isOverruledLoss: Bool { isExplanation && kind.isLoss && !isAccepted }
+
   package static let codec = JSONCodec<Self>.object { field in
     try Self(
       kind: field("kind", \.kind, .choice),

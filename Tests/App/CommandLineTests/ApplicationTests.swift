@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 /// Real pika programs on the embedded broker.
-@Suite(.needs(.processes)) struct ApplicationTests {
+@Suite(.needs(.processes, gate: .applications)) struct ApplicationTests {
   private static let programs = ProjectFiles.root + "/Tests/Programs"
   private let scratch: ScratchDirectory
 
@@ -108,6 +108,17 @@ import Testing
         + #"--promised-id accepted.(\S+) --completed-id done.(\S+) --check true"#,
       apps: ["publish", "late"].map { "$ROOT/Tests/Programs/promises.py " + $0 }, exit: 2)
     #expect(try findings().first == "check-inconclusive")
+  }
+
+  @Test func aPassingCheckNamesTheLossThatItOverrules() async throws {
+    let examples = ProjectFiles.root + "/Examples/Orders"
+    let summary = try await stoat(
+      "compare -q --system embedded --queue-types quorum --scenario \(examples)/crash.yaml "
+        + "--check true", apps: ["\(examples)/publish.py", "\(examples)/consume.py --ack"], exit: 0)
+    for text in [summary, try text("report.md")] {
+      let words = text.spaceSeparatedWords.joined(separator: " ")
+      #expect(words.contains(/overruled what the wire showed: program 1 [^:]* lost without/))
+    }
   }
 
   @Test func storedIDsAreCheckedAgain() async throws {

@@ -47,7 +47,18 @@ struct ApplicationAnswer {
           + "checked"
       }
     }
-    return Readable.printable("On \(kind.displayName) queues, \(answer).")
+    return Readable.printable("On \(kind.displayName) queues, \(answer).\(overruledLosses)")
+  }
+
+  /// A sentence about the losses on the wire that end-to-end evidence kept from failing a run.
+  private var overruledLosses: String {
+    let passed = runs.filter { $0.verdict != .invalid }
+    let losses = Self.merged(passed.flatMap(\.applicationFindings).filter(\.isOverruledLoss))
+    if losses.isEmpty { return "" }
+    let hasIDs = passed.allSatisfy { $0.judgement.application?.summary?.promised != nil }
+    let clauses = losses.map { $0.clause(in: runs[0].judgement.application) }
+    return " \(hasIDs ? "The completed IDs" : "The check") overruled what the wire showed: "
+      + "\(Readable.list(clauses))."
   }
 
   private static func merged(_ findings: [ApplicationFinding]) -> [ApplicationFinding] {
