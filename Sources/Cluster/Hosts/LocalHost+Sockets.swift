@@ -25,7 +25,7 @@ extension LocalHost {
   package func claim(
     _ address: String, port: Int, whenFree others: [Int] = []
   ) throws(SystemFailure) -> AddressClaim {
-    let descriptor = try listener(at: address, port)
+    let descriptor = try boundSocket(at: address, port, listens: true)
     do throws(SystemFailure) {
       for other in others { try checkFree("0.0.0.0", port: other) }
     } catch {
@@ -37,11 +37,14 @@ extension LocalHost {
 
   /// Whether somebody could listen at `host`:`port` now; the error says who does.
   package func checkFree(_ host: String, port: Int) throws(SystemFailure) {
-    end(listener: try listener(at: host, port))
+    // Binding fails if anything listens there, and does not open the port.
+    close(try boundSocket(at: host, port, listens: false))
   }
 
-  /// A socket that listens; the error says who does already.
-  private func listener(at host: String, _ port: Int) throws(SystemFailure) -> Int32 {
+  /// The error says who listens there already.
+  private func boundSocket(at host: String, _ port: Int, listens: Bool) throws(SystemFailure)
+    -> Int32
+  {
     guard var address = SocketAddress(host, port) else {
       throw SystemFailure(.failed, "\(host):\(port) is not an IPv4 address with a port")
     }
@@ -53,7 +56,8 @@ extension LocalHost {
     var one: Int32 = 1
     setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &one, socklen_t(MemoryLayout<Int32>.size))
     let isTaken =
-      address.with { bind(descriptor, $0, $1) } != 0 || listen(descriptor, SOMAXCONN) != 0
+      address.with { bind(descriptor, $0, $1) } != 0
+      || (listens && listen(descriptor, SOMAXCONN) != 0)
     guard !isTaken else {
       let code = errno
       close(descriptor)

@@ -71,6 +71,7 @@ import Testing
         "HOME": "/run/nodes/n3/config", "LANG": "C.UTF-8", "TZ": "UTC",
         "ERL_INETRC": "/run/nodes/n3/config/inetrc", "ERL_EPMD_PORT": "12448",
         "ERL_EPMD_ADDRESS": "127.0.0.1",
+        "ERL_FLAGS": "-kernel inet_dist_use_interface {127,0,0,1}",
         "ERL_CRASH_DUMP": "/run/nodes/n3/logs/erl_crash.dump",
         "ERL_CRASH_DUMP_BYTES": "1000000", "RUNNING_UNDER_SYSTEMD": "true",
         "RABBITMQ_NODENAME": "r3@n3", "RABBITMQ_DIST_PORT": "12456",
@@ -82,8 +83,7 @@ import Testing
         "RABBITMQ_CONFIG_FILES": "/dev/null", "RABBITMQ_MOTD_FILE": "/run/nodes/n3/config/motd",
         "RABBITMQ_SCHEDULER_BIND_TYPE": "u",
         "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS":
-          "-kernel inet_dist_use_interface {127,0,0,1} +S 1:1 "
-          + "+sbwt none +sbwtdcpu none +sbwtdio none -noinput",
+          "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none -noinput",
       ])
   }
 

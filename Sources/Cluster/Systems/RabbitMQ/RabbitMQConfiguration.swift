@@ -185,6 +185,8 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
       "ERL_INETRC": "\(config)/inetrc",
       "ERL_EPMD_PORT": "\(layout.epmdPort(of: node))",
       "ERL_EPMD_ADDRESS": address(of: node),
+      // Also reaches the temporary Erlang nodes that RabbitMQ starts while it boots.
+      "ERL_FLAGS": "-kernel inet_dist_use_interface \(Self.erlangTuple(address(of: node)))",
       "ERL_CRASH_DUMP": "\(logs)/erl_crash.dump",
       "ERL_CRASH_DUMP_BYTES": "1000000",
       "RUNNING_UNDER_SYSTEMD": "true",
@@ -205,8 +207,7 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
       // then share; and 3.8.9 lets schedulers spin while they wait.
       "RABBITMQ_SCHEDULER_BIND_TYPE": "u",
       "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS":
-        "-kernel inet_dist_use_interface \(Self.erlangTuple(address(of: node))) +S 1:1 "
-        + "+sbwt none +sbwtdcpu none +sbwtdio none -noinput",
+        "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none -noinput",
     ]
   }
 }
