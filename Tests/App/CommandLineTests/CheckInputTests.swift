@@ -56,6 +56,19 @@ import Testing
     #expect(all.contains(text), "\(all)")
   }
 
+  @Test(arguments: ["False", "True"])
+  func theOrderOfKeysChangesNothing(reversed: String) async throws {
+    let sort = """
+      import json, sys
+      order = lambda pairs: dict(sorted(pairs, key=lambda pair: pair[0], reverse=\(reversed)))
+      for line in sys.stdin: print(json.dumps(json.loads(line, object_pairs_hook=order)))
+      """
+    let stored = try await shell("$STOAT export $BUNDLE a.jsonl >log && $STOAT check - <a.jsonl")
+    let sorted = try await shell("python3 -c '\(sort)' <a.jsonl | $STOAT check -")
+    #expect(stored.succeeded && sorted.succeeded, "\(stored.errors)\(sorted.errors)")
+    #expect(sorted.output == stored.output)
+  }
+
   @Test func linesAboutABundleNameIt() async throws {
     let result = try await shell("cp $BUNDLE r.tar.gz; $STOAT check --json r.tar.gz")
     let lines = try result.output.split(separator: "\n").map { try JSONValue(parsing: String($0)) }

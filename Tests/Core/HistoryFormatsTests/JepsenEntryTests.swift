@@ -88,6 +88,19 @@ import Testing
     #expect(JepsenSyntax.detect(Array(text.utf8)) == nil)
   }
 
+  /// The events after the header have a key of Jepsen's. 5,000 clients exceed what is looked at.
+  @Test(arguments: [1, 5_000], ["clients", "queues", "plan"])
+  func aHeaderOfStoatIsNotDetectedInAnyKeyOrder(count: Int, first: String) {
+    let items = String(repeating: #"{"f":"}\"\\","process":0},"#, count: count)
+    let text = #"{"\#(first)":[\#(items){}],"stoat":"history"}"# + "\n{\"process\":0}\n"
+    #expect(JepsenSyntax.detect(Array(text.utf8)) == nil)
+  }
+
+  @Test(arguments: [#"{"value":{"stoat":1},"process":0}"#, #"{"queues":[],"f":"stoat"}"#])
+  func anOperationMayMentionStoat(text: String) {
+    #expect(JepsenSyntax.detect(Array(text.utf8)) == .json)
+  }
+
   private static let wrong: [(text: String, line: Int, problem: String)] = [
     ("hello", 1, "unknown format"),
     ("JEPSEN\0\0\0\u{1}", 1, "history.edn"),

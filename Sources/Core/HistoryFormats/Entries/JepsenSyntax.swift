@@ -24,8 +24,8 @@ package enum JepsenSyntax: String, Hashable, Sendable, CaseIterable {
     let syntax = resembled(by: start)
     guard syntax == .json else { return syntax }
     let text = Array(start)
+    if isOwnHeader(start) { return nil }
     let firstObject = text.prefix { $0 != UInt8(ascii: "}") }
-    if contains(key: "stoat", in: firstObject) { return nil }
     let isJepsen = contains(key: "process", in: text[...]) || contains(key: "f", in: firstObject)
     return isJepsen ? JepsenSyntax.json : nil
   }
@@ -79,6 +79,36 @@ package enum JepsenSyntax: String, Hashable, Sendable, CaseIterable {
       return true
     }
     return isSpace(next) || "\"[{0123456789".utf8.contains(next)
+  }
+
+  /// Whether the first object is the header of a Stoat history, whatever the order of its keys. A
+  /// header can be longer than `bytes`, and is then recognised by the members that make it long.
+  private static func isOwnHeader(_ bytes: ArraySlice<UInt8>) -> Bool {
+    var keys: [String] = []
+    var depth = 0
+    var isEscaped = false
+    var openQuote: Int?
+    var lastString: ArraySlice<UInt8> = []
+    for (index, byte) in zip(bytes.indices, bytes).drop(while: { $1 != UInt8(ascii: "{") }) {
+      if let quote = openQuote {
+        if byte == UInt8(ascii: "\""), !isEscaped {
+          lastString = bytes[(quote + 1)..<index]
+          openQuote = nil
+        }
+        isEscaped = byte == UInt8(ascii: "\\") && !isEscaped
+        continue
+      }
+      switch byte {
+      case UInt8(ascii: "\""): openQuote = index
+      case UInt8(ascii: "{"): depth += 1
+      case UInt8(ascii: "}"): depth -= 1
+      case UInt8(ascii: ":") where depth == 1:
+        keys.append(String(decoding: lastString, as: UTF8.self))
+      default: break
+      }
+      if depth == 0 { return keys.contains("stoat") }
+    }
+    return keys.contains { ["stoat", "clients", "queues", "plan"].contains($0) }
   }
 
   private static func contains(key: String, in bytes: ArraySlice<UInt8>) -> Bool {
