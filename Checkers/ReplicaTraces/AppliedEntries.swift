@@ -15,7 +15,11 @@ struct AppliedEntries: Sendable {
   init(_ traces: ReplicaTraces) {
     for (node, bytes) in traces.files {
       var reader = TraceReader(node: node)
-      for line in bytes.split(separator: UInt8(ascii: "\n")) {
+      var rest = bytes[...]
+      while !rest.isEmpty {
+        let line = rest.prefix { $0 != UInt8(ascii: "\n") }
+        rest = rest.dropFirst(line.count + 1)
+        if line.isEmpty { continue }
         if let (queue, entry) = reader.read(line) { entries[queue, default: []].append(entry) }
       }
       for (queue, event) in reader.events { events[queue, default: []].append(event) }
@@ -57,7 +61,9 @@ struct AppliedEntries: Sendable {
     let starts: [Int] = all.filter { $0.index == 1 }.map(\.unixMilliseconds).sorted().uniqued()
     guard starts.count > 1 else { return [all] }
     var logs = starts.map { _ in [AppliedEntry]() }
-    for entry in all { logs[starts.lastIndex { $0 <= entry.unixMilliseconds } ?? 0].append(entry) }
+    for entry in all {
+      logs[max(0, starts.firstPlace { $0 <= entry.unixMilliseconds } - 1)].append(entry)
+    }
     return logs
   }
 }
@@ -69,6 +75,9 @@ private struct TraceReader {
     /// A kill can cut the last line of a section short.
     case afterMalformedLine
   }
+
+  /// A line with more is malformed.
+  private static let maxFields = 15
 
   private let node: NodeID
   private var position = Position.beforeSection
@@ -88,7 +97,8 @@ private struct TraceReader {
 
   /// Returns the entry that the line records, if any.
   mutating func read(_ line: ArraySlice<UInt8>) -> (queue: String, entry: AppliedEntry)? {
-    let fields = line.split(separator: UInt8(ascii: "\t"), omittingEmptySubsequences: false)
+    let fields = line.split(
+      separator: UInt8(ascii: "\t"), maxSplits: Self.maxFields, omittingEmptySubsequences: false)
     guard let number = fields[0].number else {
       readMarker(line.text)
       return nil

@@ -24,10 +24,10 @@ struct RaftSafety {
   /// several logs, and each is checked by itself.
   init(_ events: [RaftEvent], in trace: RaftTrace?, hasLostData: (RaftEvent) -> Bool) {
     for event in events where event.kind == .commit {
-      checkCommit(event, after: trace?.elections ?? [])
+      checkCommit(event, after: trace?.election(of: event.term, by: event.node))
     }
     for event in events where event.kind == .change {
-      checkChange(event, after: trace?.elections ?? [])
+      checkChange(event, after: trace?.election(of: event.term, by: event.node))
     }
     for event in events where event.kind == .leader {
       guard let votes = event.support, votes.count * 2 <= votes.voters else { continue }
@@ -42,9 +42,9 @@ struct RaftSafety {
     let firstUnsafeTerm = amnesiacTerms.map(\.term).min() ?? .max
     let commits = trace.entries.filter(\.isCommittedByItsLeader).grouped(by: \.term).compactMap(
       \.last)
-    for election in trace.elections where election.term < firstUnsafeTerm {
-      checkElection(election, after: commits, in: trace)
-    }
+    let safeElections = trace.elections.filter { $0.term < firstUnsafeTerm }
+    for election in safeElections { checkElection(election, in: trace) }
+    checkLogs(of: safeElections, contain: commits)
     for install in trace.installs where firstUnsafeTerm == .max {
       checkMembers(after: install, in: trace)
     }
@@ -55,23 +55,33 @@ struct RaftSafety {
     found.append(Violation(failure: failure, event: event, text: "\(event.node) \(text)"))
   }
 
-  private mutating func checkElection(
-    _ election: RaftEvent, after commits: [AppliedEntry], in trace: RaftTrace
-  ) {
-    let elected = "became leader of term \(election.term)"
-    let last = election.last
-    if let other = trace.elections.first(where: { $0.term == election.term }),
-      other.node != election.node
-    {
-      add(.twoLeaders, election, "\(elected), and so did \(other.node)")
-    }
-    if let lost = commits.first(where: {
-      $0.term < election.term && (last.index < $0.index || last.term < $0.term)
-    }) {
-      add(
+  /// Finds the first leader that lacks a commit of an earlier term. `elections` are in the order of
+  /// their terms, and `commits` has the last of each term.
+  private mutating func checkLogs(of elections: [RaftEvent], contain commits: [AppliedEntry]) {
+    var later = commits.sorted { $0.term < $1.term }[...]
+    var (highestIndex, highestTerm) = (Int.min, Int.min)
+    for election in elections {
+      while let commit = later.first, commit.term < election.term {
+        (highestIndex, highestTerm) = (max(highestIndex, commit.index), commit.term)
+        later.removeFirst()
+      }
+      let last = election.last
+      guard last.index < highestIndex || last.term < highestTerm,
+        let lost = commits.first(where: {
+          $0.term < election.term && (last.index < $0.index || last.term < $0.term)
+        })
+      else { continue }
+      return add(
         .lostCommit, election,
-        "\(elected) with a log that ended at \(last), but \(lost.node) had committed index "
-          + "\(lost.index) in term \(lost.term)")
+        "became leader of term \(election.term) with a log that ended at \(last), but "
+          + "\(lost.node) had committed index \(lost.index) in term \(lost.term)")
+    }
+  }
+
+  private mutating func checkElection(_ election: RaftEvent, in trace: RaftTrace) {
+    let elected = "became leader of term \(election.term)"
+    if let other = trace.election(of: election.term), other.node != election.node {
+      add(.twoLeaders, election, "\(elected), and so did \(other.node)")
     }
     if let change = trace.membership(before: election), change.members != election.members {
       add(
@@ -85,10 +95,8 @@ struct RaftSafety {
   /// than the term in which it is sent.
   private mutating func checkMembers(after install: RaftEvent, in trace: RaftTrace) {
     guard let change = trace.membership(upTo: install.appliedIndex),
-      !trace.log.contains(where: {
-        $0.index >= change.index && $0.term <= install.term
-          && $0.nodes(of: "members") == install.members
-      })
+      !trace.changes[trace.changes.firstPlace(notBefore: { $0.entry.index < change.index })...]
+        .contains(where: { $0.entry.term <= install.term && $0.members == install.members })
     else { return }
     add(
       .staleMembers, install,
@@ -96,9 +104,8 @@ struct RaftSafety {
         + "\(change.index) had changed them to \(change.members.joined(separator: ", "))")
   }
 
-  private mutating func checkCommit(_ commit: RaftEvent, after elections: [RaftEvent]) {
+  private mutating func checkCommit(_ commit: RaftEvent, after election: RaftEvent?) {
     let committed = "committed index \(commit.commitIndex) in term \(commit.term)"
-    let election = elections.first { $0.term == commit.term && $0.node == commit.node }
     if let election, commit.commitIndex <= election.last.index {
       add(.earlierTermCommit, commit, "\(committed), before any entry of that term")
     } else if let copies = commit.support, copies.count * 2 <= copies.voters {
@@ -111,10 +118,9 @@ struct RaftSafety {
 
   /// Two changes that are pending together can leave two majorities without a common member. A new
   /// leader rules out its predecessors' changes by committing an entry of its own term.
-  private mutating func checkChange(_ change: RaftEvent, after elections: [RaftEvent]) {
+  private mutating func checkChange(_ change: RaftEvent, after election: RaftEvent?) {
     let changed =
       "changed the members in term \(change.term), at commit index \(change.commitIndex)"
-    let election = elections.first { $0.term == change.term && $0.node == change.node }
     if let previous = change.previousChange, previous.term == change.term,
       previous.index > change.commitIndex
     {

@@ -82,9 +82,12 @@ struct RaftSituations {
   }
 
   private var replacedTail: String? {
+    lazy var applied = Dictionary(grouping: trace.entries, by: \.node).mapValues {
+      Set($0.map(\.index))
+    }
     for event in trace.events where event.last.index > event.appliedIndex {
       guard let entry = trace.entry(at: event.last.index), entry.term > event.last.term,
-        trace.entries.contains(where: { $0.node == event.node && $0.index == entry.index })
+        applied[event.node]?.contains(entry.index) == true
       else { continue }
       return "\(event.node) had \(event.last), and later applied that index from term \(entry.term)"
     }
@@ -102,8 +105,9 @@ struct RaftSituations {
 
   /// A leader lost entries that a follower kept, and the next leader was elected without them.
   private var onlySyncedCopy: String? {
+    let startsByTerm = Dictionary(grouping: trace.events.filter { $0.kind == .recover }, by: \.term)
     for (old, new) in zip(trace.elections, trace.elections.dropFirst()) {
-      let starts = trace.events.filter { $0.kind == .recover && $0.term == old.term }
+      let starts = startsByTerm[old.term] ?? []
       guard let leader = starts.first(where: { $0.node == old.node }),
         let copy = starts.first(where: { $0.last > max(leader.last, new.last) })
       else { continue }

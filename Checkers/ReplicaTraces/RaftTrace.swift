@@ -12,6 +12,8 @@ struct RaftTrace {
   let elections: [RaftEvent]
   /// The first application of each index, in the order of the indexes.
   let log: [AppliedEntry]
+  /// The entries of `log` that change the members.
+  let changes: [(entry: AppliedEntry, members: [String])]
 
   init(entries: [AppliedEntry], events: [RaftEvent]) {
     self.entries = entries
@@ -26,6 +28,13 @@ struct RaftTrace {
       .map { $0[0] }.sorted { $0.term < $1.term }
     var seen: Set<Int> = []
     log = entries.filter { seen.insert($0.index).inserted }.sorted { $0.index < $1.index }
+    changes = log.compactMap { entry in entry.nodes(of: "members").map { (entry, $0) } }
+  }
+
+  /// The first election of this term, or the one that `node` won.
+  func election(of term: Int, by node: NodeID? = nil) -> RaftEvent? {
+    elections[elections.firstPlace { $0.term < term }...].prefix { $0.term == term }
+      .first { node == nil || $0.node == node }
   }
 
   func entry(at index: Int) -> AppliedEntry? {
@@ -42,14 +51,11 @@ struct RaftTrace {
 
   /// Nil if there is no change, or if an entry since then is missing from the traces.
   func membership(upTo last: Int) -> (index: Int, members: [String])? {
-    var index = last
-    let end = log.firstPlace { $0.index <= index }
-    for entry in log[..<end].reversed() {
-      guard entry.index == index else { break }
-      if let members = entry.nodes(of: "members") { return (index, members) }
-      index -= 1
-    }
-    return nil
+    let end = changes.firstPlace { $0.entry.index <= last }
+    guard let change = changes[..<end].last else { return nil }
+    let index = change.entry.index
+    let following = log.firstPlace { $0.index <= last } - log.firstPlace { $0.index <= index }
+    return following == last - index ? (index, change.members) : nil
   }
 
   /// The event with which a replica ends each installation of a snapshot.

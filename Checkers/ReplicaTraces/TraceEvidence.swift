@@ -40,7 +40,7 @@ package struct TraceEvidence {
   /// Only what lasted to the end of the run is a cause.
   private func cause(in trace: RaftTrace) -> (RaftFailure, String)? {
     guard applied.gap == nil, let end = trace.log.last?.index else { return nil }
-    let members = trace.log.reversed().lazy.compactMap { $0.nodes(of: "members") }.first
+    let members = trace.changes.last?.members
     let stuck = trace.entries.grouped(by: \.node).compactMap(\.last).filter {
       $0.index + Self.toleratedLag < end && members?.contains("\($0.node)") != false
     }

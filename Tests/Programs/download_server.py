@@ -1,9 +1,10 @@
 """Serves the current directory on loopback, and prints its address and then each request.
 
-The query words `redirect`, `truncate` and `no-length` change the response. A request for a proxy is
-answered from the same files, and never forwarded.
+The query words `redirect`, `truncate`, `no-length` and `oversized` change the response. A request for
+a proxy is answered from the same files, and never forwarded.
 """
 
+import contextlib
 import http.server
 import signal
 from pathlib import Path
@@ -20,6 +21,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.send_response(302)
             self.send_header("Location", url.path)
             self.end_headers()
+        elif "oversized" in words:
+            self.send_oversized(announces_length="no-length" not in words)
         else:
             body = file.read_bytes()
             self.send_response(200)
@@ -28,6 +31,16 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.send_header("Connection", "close")
             self.end_headers()
             self.wfile.write(body[: len(body) // 2] if "truncate" in words else body)
+
+    def send_oversized(self, announces_length):
+        """Sends 1 GiB and 1 MiB, or until the client hangs up."""
+        self.send_response(200)
+        if announces_length:
+            self.send_header("Content-Length", str(1025 << 20))
+        self.end_headers()
+        with contextlib.suppress(ConnectionError):
+            for _ in range(1025):
+                self.wfile.write(bytes(1 << 20))
 
 
 if __name__ == "__main__":

@@ -6,6 +6,8 @@ import Store
 /// A generic-unix archive in a file or at a URL, and the checksum that it must have.
 package struct ArchiveSource: Sendable {
   private static let maxDownloadBytes = 1 << 30
+  /// How curl ends for --max-filesize.
+  private static let refusedAsTooLarge = CommandResult.Ending.exited(63)
 
   private let location: String
   private let expectedChecksum: String?
@@ -62,13 +64,22 @@ package struct ArchiveSource: Sendable {
   private func download(in session: InstallSession) async throws -> String {
     let path = session.staging + "/archive"
     session.report("downloading \(name)")
+    // Before 8.4, curl applies --max-filesize only to a length that the server announces.
     let result = try await session.run(
-      "curl",
+      "/usr/bin/prlimit",
       [
+        "--core=0", "--fsize=\(Self.maxDownloadBytes)", "--", try session.requiredProgram("curl"),
         "--silent", "--show-error", "--fail", "--location", "--globoff", "--proto", "=http,https",
         "--connect-timeout", "30", "--speed-time", "60", "--max-filesize",
         "\(Self.maxDownloadBytes)", "--output", path, "--url", location,
       ])
+    let size = try? await LocalHost().size(of: path)
+    if !result.succeeded, result.ending == Self.refusedAsTooLarge || size == Self.maxDownloadBytes {
+      throw CommandFailure(
+        ExitStatus.unavailable,
+        "\(name) exceeds the limit of \(Self.maxDownloadBytes >> 30) GiB, so nothing was "
+          + "installed: check the URL")
+    }
     guard result.succeeded else {
       throw CommandFailure(
         ExitStatus.unavailable,

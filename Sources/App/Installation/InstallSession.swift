@@ -68,13 +68,19 @@ package final class InstallSession: Sendable {
       .first { host.isExecutable($0) }
   }
 
+  /// Like `program`, but throws if there is none.
+  func requiredProgram(_ name: String) throws -> String {
+    guard let path = program(name) else {
+      throw CommandFailure(ExitStatus.unavailable, "\(name) is not in PATH: install it")
+    }
+    return path
+  }
+
   /// Runs a program, given by path or by name, with the user's environment and `variables`.
   func run(
     _ name: String, _ arguments: [String], variables: [String: String] = [:]
   ) async throws -> CommandResult {
-    guard let path = name.contains(byte: "/") ? name : program(name) else {
-      throw CommandFailure(ExitStatus.unavailable, "\(name) is not in PATH: install it")
-    }
+    let path = name.contains(byte: "/") ? name : try requiredProgram(name)
     var all = environment.merging(variables) { _, new in new }
     all[RunMark.variable] = mark
     try checkInterrupt()

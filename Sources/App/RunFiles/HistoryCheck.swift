@@ -111,7 +111,17 @@ package struct HistoryCheck {
   private func traces(of nodes: [NodeID]) throws -> ReplicaTraces {
     try ReplicaTraces(of: nodes) { node in
       let path = directory.trace(of: node.description)
-      return Paths.isFile(path) ? try SmallFile.read(path, limit: 2 * ReplicaTraces.maxBytes) : []
+      guard Paths.isFile(path) else { return [] }
+      let limit = 2 * ReplicaTraces.maxBytes
+      guard let bytes = try SmallFile.readIfFits(path, limit: limit) else {
+        throw CommandFailure(
+          ExitStatus.corrupt, "\(path): the trace is damaged: it exceeds \(limit >> 20) MiB")
+      }
+      guard let line = ReplicaTraces.overlongLine(in: bytes) else { return bytes }
+      throw CommandFailure(
+        ExitStatus.corrupt,
+        "\(path):\(line): the trace is damaged: the line exceeds "
+          + "\(ReplicaTraces.maxLineBytes >> 20) MiB")
     }
   }
 

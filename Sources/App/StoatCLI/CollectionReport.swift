@@ -36,10 +36,6 @@ enum CollectionReport {
       Terminal.complain("for the full reports that it links to, unpack the bundle with tar xf")
     }
     // A bundle may come from anyone, so it must not control the terminal.
-    return try Paths.text(of: "\(path)/\(name)", limit: 512 << 20).unicodeScalars.reduce(into: "") {
-      if $1.properties.generalCategory != .control || $1 == "\n" || $1 == "\t" {
-        $0.unicodeScalars.append($1)
-      }
-    }
+    return try Paths.text(of: "\(path)/\(name)").removingControlCharacters
   }
 }

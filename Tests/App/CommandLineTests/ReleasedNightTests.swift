@@ -53,6 +53,22 @@ import Testing
     #expect(output.contains(text), "\(output)")
   }
 
+  @Test func anOversizedSummaryIsRefused() async throws {
+    try await unpack("signed.tar.gz")
+    let enlarge = """
+      cd first; old=$(sha256sum <summary.md)
+      yes | head -c 70000000 >summary.md; new=$(sha256sum <summary.md)
+      sed -i "s/${old%% *}/${new%% *}/" manifest.json
+      cd ..; tar czf large.tar.gz first
+      """
+    let command = Command(
+      "/bin/sh", ["-ec", enlarge], environment: ["PATH": "/usr/bin:/bin"],
+      workingDirectory: scratch.path)
+    try #require(await LocalHost().run(command, timeout: .seconds(60)).succeeded)
+    let result = try await StoatProgram.run(["report", "large.tar.gz"], in: scratch.path)
+    #expect(result.ending == .exited(65) && result.errors.contains("64MiB"), "\(result.errors)")
+  }
+
   @Test(arguments: [
     ("spoiled", "could not run: the disk was full on host mq2"), ("failing", "Unexplained"),
   ])

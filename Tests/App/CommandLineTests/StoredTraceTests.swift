@@ -34,6 +34,15 @@ import Testing
     #expect(try await stoat(check, exits: 2).contains("the trace of n1 is missing"))
   }
 
+  @Test(arguments: ["\t", "7", "1,"])
+  func aTraceWithAnOverlongLineIsRefused(filler: String) async throws {
+    try await scratch.unpack("traces-1.tar.gz")
+    let line = String(repeating: filler, count: (4 << 20) + 1)
+    _ = try scratch.write("traced/traces/n2.tsv", "stoat-trace\t1\n" + line)
+    let text = try await stoat("check traced", exits: 65)
+    #expect(text.contains("n2.tsv:2") && text.contains("4 MiB"))
+  }
+
   @Test func theFirstFormatsOfFailpointsStorageAndAlarmsAreRead() async throws {
     let fixture = ProjectFiles.root + "/Tests/Fixtures/inside-1.tar.gz"
     let unpack = Command("/bin/tar", ["xf", fixture, "-C", scratch.path])

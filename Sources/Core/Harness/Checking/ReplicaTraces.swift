@@ -4,6 +4,8 @@ package import Operations
 package struct ReplicaTraces: Hashable, Sendable {
   /// The limit at which a node stops recording.
   package static let maxBytes = 64 << 20
+  /// Far more than a node writes in one line.
+  package static let maxLineBytes = 4 << 20
   /// The line that the controller adds for a node that is down, whose last entries may be missing.
   package static let downMarker = "\ndown\n"
 
@@ -17,6 +19,19 @@ package struct ReplicaTraces: Hashable, Sendable {
   package init(of nodes: [NodeID], reading read: (NodeID) throws -> [UInt8]) rethrows {
     self.nodes = nodes
     contents = try nodes.map(read)
+  }
+
+  /// The number of the first line that is longer than `maxLineBytes`, counted from 1.
+  package static func overlongLine(in bytes: [UInt8]) -> Int? {
+    var (line, start) = (1, 0)
+    for index in bytes.indices {
+      if bytes[index] == UInt8(ascii: "\n") {
+        (line, start) = (line + 1, index + 1)
+      } else if index - start >= maxLineBytes {
+        return line
+      }
+    }
+    return nil
   }
 }
 

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// `stoat rabbitmq install` with the real curl and apt, against a web server on loopback.
-@Suite(.needs(.processes)) struct DownloadTests: InstallationTesting {
+@Suite(.needs(.processes, gate: .extended)) struct DownloadTests: InstallationTesting {
   let scratch: ScratchDirectory
 
   init() throws { scratch = try ScratchDirectory() }
@@ -50,6 +50,7 @@ import Testing
     arguments: [
       ("other.tar.gz?", 65, "SHA-256"), ("a.tar.gz?truncate", 69, "could not download all"),
       ("a.tar.gz?truncate&no-length", 65, "truncated"), ("missing.tar.gz?", 69, "404"),
+      ("a.tar.gz?oversized", 69, "1 GiB"), ("a.tar.gz?oversized&no-length", 69, "1 GiB"),
     ] as [(String, Int32, String)])
   func aBadDownloadLeavesNothing(path: String, status: Int32, text: String) async throws {
     let checksum = try await archiveChecksum()
