@@ -10,9 +10,6 @@
 /// Later messages have later removal deadlines, so by Hall's theorem two counters decide whether
 /// the indeterminate dequeues suffice.
 package enum LinearizableFIFO {
-  /// What the pass keeps for each value besides the operations, in bytes.
-  package static let bytesPerValue = 2 * MemoryLayout<Int32>.stride
-
   /// The first event at which the operations are wrong; nil if they are linearizable.
   package static func firstViolation(in operations: QueueOperations) -> QueueViolation? {
     var pass = FIFOPass(operations)

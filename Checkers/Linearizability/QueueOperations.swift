@@ -60,13 +60,6 @@ package struct QueueOperations: Sendable {
   /// How many values there are.
   package var valueCount: Int { values.count }
 
-  /// How many bytes its arrays take.
-  package var byteCount: Int {
-    (events.count + holders.count) * MemoryLayout<Int32>.stride
-      + values.count * MemoryLayout<Value>.stride + empties.count * MemoryLayout<Empty>.stride
-      + strays.count * MemoryLayout<Stray>.stride
-  }
-
   /// The publish of a value; nil if it was never published.
   func publisher(of value: Int32) -> Int32? {
     let rank = values[Int(value)].published

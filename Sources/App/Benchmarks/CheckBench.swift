@@ -9,14 +9,8 @@ import Store
 
 /// What `CheckBench` measured of one length of history; times are medians over the rounds.
 package struct CheckBenchResult: Hashable, Sendable {
-  /// A plain pass over the operations in memory that sums one field.
+  /// A plain pass in memory that sums the times of the events.
   package var reference: Duration
-  /// Putting operations in order that lie in memory.
-  package var order: Duration
-  /// The pass of linearizable-fifo over what is in order.
-  package var check: Duration
-  /// What lies in memory for that pass, its own arrays included, in bytes.
-  package var bytes: Int
   /// Reading the files alone, by format.
   package var parse: [NamedTime] = []
   /// From the file to the verdict of linearizable-fifo, by format.
@@ -33,7 +27,7 @@ package struct CheckBenchResult: Hashable, Sendable {
   }
 }
 
-/// Measures how fast histories are read, put in order and judged, beside a plain pass over them.
+/// Measures how fast histories are read and checked, beside a plain pass over them.
 package struct CheckBench {
   /// How many clients, half of them publishers.
   package static let clients = 10
@@ -57,7 +51,7 @@ package struct CheckBench {
 
   /// Makes a correct history, measures, and removes its files.
   package func run() throws -> CheckBenchResult {
-    var result = try inMemory()
+    var result = CheckBenchResult(reference: timePlainPass())
     let stem = "\(directory)/bench-check-\(getpid())-\(operations)"
     var files = [("binary", stem + ".stoat")]
     defer { for (_, path) in files { unlink(path) } }
@@ -98,50 +92,14 @@ package struct CheckBench {
     try writer.close()
   }
 
-  private func inMemory() throws -> CheckBenchResult {
-    let (list, values) = flattened()
-    var sum: Int64 = 0
-    let reference = median { for operation in list { sum &+= operation.from } }
-    let order = try median { _ = try QueueOperations(ordering: list, values: values) }
-    let ordered = try QueueOperations(ordering: list, values: values)
-    let check = median {
-      precondition(LinearizableFIFO.firstViolation(in: ordered) == nil, "the history is correct")
-    }
-    precondition(sum != 1, "the sum is used")
-    return CheckBenchResult(
-      reference: reference, order: order, check: check,
-      bytes: ordered.byteCount + values * LinearizableFIFO.bytesPerValue)
-  }
-
-  /// The history as operations with intervals.
-  private func flattened() -> (operations: [QueueOperation], values: Int) {
+  private func timePlainPass() -> Duration {
     var queue = synthetic
-    var list: [QueueOperation] = []
-    list.reserveCapacity(operations)
-    var values: Int32 = 0
-    var numbers = [[Int32]](repeating: [], count: Self.clients)
-    queue.run(operations: operations) { event in
-      let at = event.at.nanoseconds
-      switch event.event {
-      case .invoked(let invocation):
-        guard case .publish(let message) = invocation.action else {
-          list.append(QueueOperation(.dequeue, from: at))
-          return
-        }
-        numbers[Int(message.client.rawValue)].append(values)
-        list.append(QueueOperation(.publish, value: values, from: at))
-        values += 1
-      case .completed(let operation, .ok(let answer)):
-        let place = Int(operation.rawValue)
-        list[place].to = at
-        if case .message(let receipt) = answer {
-          let message = receipt.message
-          list[place].value = numbers[Int(message.client.rawValue)][Int(message.sequence)]
-        }
-      default: break
-      }
-    }
-    return (list, Int(values))
+    var times: [Int64] = []
+    queue.run(operations: operations) { times.append($0.at.nanoseconds) }
+    var sum: Int64 = 0
+    let time = median { for time in times { sum &+= time } }
+    precondition(sum != 1, "the sum is used")
+    return time
   }
 
   private func checkers(_ path: String) throws -> [CheckBenchResult.NamedTime] {

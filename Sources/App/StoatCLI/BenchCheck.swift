@@ -12,7 +12,7 @@ struct BenchCheck: ParsableCommand {
     abstract: "Measure how fast histories are parsed and checked.",
     discussion: """
       Uses the history of a correct queue with ten clients. The baseline is an in-memory pass over \
-      the same operations that sums one field.
+      the same events that sums their times.
 
       Example:
         stoat bench check --operations 1000000 --crashed 20
@@ -46,14 +46,9 @@ struct BenchCheck: ParsableCommand {
       let result = try bench.run()
       Terminal.say("\(Readable.count(count)) operations, one in \(crashed) never returns")
       say("baseline pass", result.reference, result)
-      say("order", result.order, result)
-      say("linearizable-fifo alone", result.check, result)
       for file in result.parse { say("parse \(file.name)", file.time, result) }
       for file in result.whole { say("\(file.name) to verdict", file.time, result) }
       for checker in result.checkers { say("checker \(checker.name)", checker.time, result) }
-      let bytes = Double(result.bytes) / Double(count)
-      Terminal.say(
-        "  memory while checking      \((bytes * 10).rounded() / 10) bytes per operation")
     }
   }
 
