@@ -9,8 +9,9 @@ COMMON_FLAGS = -c release --jobs $(shell echo $$((2 * $$(nproc)))) -debug-info-f
 # looks up more types by name when it starts.
 SWIFT_FLAGS = $(COMMON_FLAGS) -Xswiftc -enable-testing --explicit-target-dependency-import-check error \
   -Xswiftc -Xfrontend -Xswiftc -disable-concrete-type-metadata-mangled-name-accessors
-# The quick build, for the demo: nothing is optimised.
-QUICK_FLAGS = $(COMMON_FLAGS) --scratch-path .build/quick -Xswiftc -Onone -Xswiftc -DQUICK_BUILD
+# The quick build, which the demo and `make test` share: nothing is optimised.
+QUICK_FLAGS = $(COMMON_FLAGS) --scratch-path .build/quick -Xswiftc -Onone -Xswiftc -DQUICK_BUILD \
+  -Xswiftc -enable-testing
 BUILD_FLAGS =
 BUILD = STOAT_STATIC_RUNTIME=1 scripts/build/swift build $(SWIFT_FLAGS) $(BUILD_FLAGS)
 STOAT = .build/release/stoat
@@ -20,8 +21,10 @@ SEED = 1
 DEMO_VERSION = $(if $(shell ls -d /usr/lib/rabbitmq/lib/rabbitmq_server-3.* 2>/dev/null),,3.10.8)
 SWIFT_CODE = Package.swift Examples Sources Workloads Checkers Tests
 
-.PHONY: demo demo-rabbitmq build install package check test test-unit test-build soak bench \
-  format lint clean bootstrap bootstrap-embedded bootstrap-tests
+GATE_TARGETS = test-main test-migration test-applications test-attached test-extended
+
+.PHONY: demo demo-rabbitmq build install package check test $(GATE_TARGETS) test-all test-unit \
+  test-build test-build-quick soak bench format lint clean bootstrap bootstrap-embedded bootstrap-tests
 .DEFAULT_GOAL := demo
 
 define BUILD_PROGRAMS
@@ -63,8 +66,19 @@ package: bootstrap-embedded
 	$(BUILD_PROGRAMS)
 	scripts/package
 
-test: test-build
-	@scripts/test/all
+# The quick tests and one comparison on RabbitMQ. It uses the optimised build if there is one, and
+# otherwise the demo's.
+BUILT_STOAT := $(wildcard $(STOAT))
+test: $(if $(BUILT_STOAT),test-build,test-build-quick)
+	@scripts/test/quick $(dir $(or $(BUILT_STOAT),$(QUICK_STOAT))) $(DEMO_VERSION)
+
+# One gate each; see Tests/Support/TestNeeds/Gate.swift.
+$(GATE_TARGETS): test-%: test-build
+	@STOAT_GATES=$* scripts/test/all
+
+# Every test, whatever its gate.
+test-all: test-build
+	@env -u STOAT_GATES scripts/test/all
 
 # The unit tier of Package.swift, which needs no RabbitMQ.
 test-unit: bootstrap-embedded
@@ -74,6 +88,10 @@ test-unit: bootstrap-embedded
 # `swift test`. T=Broker builds only that test target and its dependencies, and F=Journal is a filter.
 check: bootstrap-tests
 	@scripts/test/one '$(T)' '$(F)' $(BUILD_FLAGS)
+
+test-build-quick: bootstrap
+	@STOAT_TARGETS="stoat stoat-node $$(scripts/test/targets --names unit)" \
+	  scripts/build/progress scripts/build/swift build $(QUICK_FLAGS) $(BUILD_FLAGS) --build-tests
 
 test-build: bootstrap-tests
 	$(BUILD) --build-tests

@@ -74,7 +74,9 @@ func tests(
     name: name(of: path), dependencies: dependencies, path: path, exclude: exclude,
     swiftSettings: strict + [
       .unsafeFlags(
-        [optimized ? "-Osize" : "-Onone"], evenInDebug ? nil : .when(configuration: .release))
+        [optimized ? "-Osize" : "-Onone"], evenInDebug ? nil : .when(configuration: .release)),
+      // Given to the frontend, it also overrides the -Onone of the quick build.
+      .unsafeFlags(evenInDebug ? ["-Xfrontend", "-Osize"] : []),
     ])
 }
 

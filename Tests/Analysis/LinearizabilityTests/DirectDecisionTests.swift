@@ -35,33 +35,33 @@ import Testing
     #expect(Double(good + bad) > Double(all) * share, "\(good) \(bad) \(undecided)")
   }
 
-  @Test(.needs(.time)) func registersAgree() throws {
+  @Test(.needs(.time, gate: .extended)) func registersAgree() throws {
     try expectAgreement(Register(), count: 9, decided: 0.99)
     try expectAgreement(Register(initial: 3), count: 8, decided: 0.3)
     try expectAgreement(Register(initial: -1), count: 8, decided: 0.99)
   }
 
-  @Test(.needs(.time)) func registersWithCompareAndSetAgree() throws {
+  @Test(.needs(.time, gate: .extended)) func registersWithCompareAndSetAgree() throws {
     try expectAgreement(CASRegister(), count: 9, decided: 0.5)
     try expectAgreement(CASRegister(initial: -1), count: 9, decided: 0.5)
   }
 
-  @Test(.needs(.time)) func setsAgree() throws {
+  @Test(.needs(.time, gate: .extended)) func setsAgree() throws {
     try expectAgreement(NumberSet(), count: 9, decided: 0.99)
     try expectAgreement(NumberSet(initial: [1, 77]), count: 8, decided: 0.99)
   }
 
-  @Test(.needs(.time)) func queuesAgree() throws {
+  @Test(.needs(.time, gate: .extended)) func queuesAgree() throws {
     try expectAgreement(FIFO(), count: 9, decided: 0.5)
   }
 
-  @Test(.needs(.time)) func storesAgree() throws {
+  @Test(.needs(.time, gate: .extended)) func storesAgree() throws {
     try expectAgreement(KeyValueStore(), count: 9, decided: 0.5)
     try expectAgreement(KeyValueStore(initial: "<1>"), count: 8, decided: 0.5)
   }
 
   /// Values that come several times are left to the search, but for what is plain.
-  @Test(.needs(.time)) func repeatedValuesAgree() throws {
+  @Test(.needs(.time, gate: .extended)) func repeatedValuesAgree() throws {
     func expect<M: DrawnModel>(_ model: M) throws {
       for seed in 0..<histories {
         let drawn = RandomCalls.make(model, count: 7, crashes: 3, seed: seed)
@@ -126,7 +126,7 @@ import Testing
 
   private static let mixed: [Int64] = (0..<64).map { Int64($0 * 7 % 64) }
 
-  @Test(.needs(.time)) func sixtyFourAddsInDoubtAreNoTrouble() {
+  @Test(.needs(.time, gate: .extended)) func sixtyFourAddsInDoubtAreNoTrouble() {
     let even: [Int64] = (0..<32).map { Int64($0 * 2) }
     let adds = crashed(64) { NumberSet.Operation.add($0) }
     let model = NumberSet()
@@ -143,14 +143,14 @@ import Testing
     #expect(isLinearizable(Register(), writes, one(after: [.read(99)])) == false)
   }
 
-  @Test(.needs(.time)) func sixtyFourEnqueuesInDoubtAreNoTrouble() {
+  @Test(.needs(.time, gate: .extended)) func sixtyFourEnqueuesInDoubtAreNoTrouble() {
     let enqueues = crashed(64) { FIFO.Operation.enqueue($0) }
     let dequeues = Self.mixed.map { FIFO.Operation.dequeue($0) }
     #expect(isLinearizable(FIFO(), enqueues, one(after: dequeues)) == true)
     #expect(isLinearizable(FIFO(), enqueues, one(after: dequeues + [.dequeue(7)])) == false)
   }
 
-  @Test(.needs(.time)) func sixtyFourAppendsInDoubtAreNoTrouble() {
+  @Test(.needs(.time, gate: .extended)) func sixtyFourAppendsInDoubtAreNoTrouble() {
     typealias Operation = KeyValueStore.Operation
     let appends = crashed(64) { Operation.append(key: "k", "<\($0)>") }
     let text = Self.mixed.map { "<\($0)>" }.joined()
@@ -182,7 +182,7 @@ import Testing
   }
 
   /// Equal operations in doubt are told apart by nobody.
-  @Test(.needs(.time)) func sixtyFourEqualOperationsInDoubtAreNoTrouble() {
+  @Test(.needs(.time, gate: .extended)) func sixtyFourEqualOperationsInDoubtAreNoTrouble() {
     let dequeues = crashed(64) { _ in FIFO.Operation.lostDequeue }
     let enqueues = (0..<65 as Range<Int64>).map { FIFO.Operation.enqueue($0) }
     #expect(isLinearizable(FIFO(), dequeues, one(after: enqueues + [.dequeue(64)])) == true)

@@ -44,7 +44,7 @@ import Testing
   }
 
   /// Neither takes much more memory than the file has, nor a message as long as it.
-  @Test(.needs(.time)) func endlessLinesAreRefused() {
+  @Test(.needs(.time, gate: .extended)) func endlessLinesAreRefused() {
     let start = Array("INFO  jepsen.util - 0 :invoke :read nil\n".utf8)
     let blank = start + Array(repeating: 0x0A, count: 3_000_000)
     #expect(error(.register, blank) == nil)
@@ -210,7 +210,7 @@ import Testing
     }
   }
 
-  @Test(.needs(.time)) func garbageIsRefused() {
+  @Test(.needs(.time, gate: .extended)) func garbageIsRefused() {
     var state: UInt64 = 1
     for count in 1...300 {
       let bytes = (0..<count).map { _ in

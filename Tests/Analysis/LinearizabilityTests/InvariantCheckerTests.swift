@@ -170,7 +170,7 @@ import Testing
     return (Array(calls[..<4]), calls[4...].filter { $0.type == "ok" }, counts)
   }
 
-  @Test(.needs(.time)) func counterAgreesWithEnumeratedSums() throws {
+  @Test(.needs(.time, gate: .extended)) func counterAgreesWithEnumeratedSums() throws {
     for seed: Int64 in 0..<2000 {
       let (adds, reads, counts) = try random(.counter, seed: seed)
       let wrong = reads.count { read in
@@ -185,7 +185,7 @@ import Testing
     }
   }
 
-  @Test(.needs(.time)) func setFullAgreesWithANaiveDefinition() throws {
+  @Test(.needs(.time, gate: .extended)) func setFullAgreesWithANaiveDefinition() throws {
     for seed: Int64 in 0..<2000 {
       let (adds, reads, counts) = try random(.setFull, seed: seed)
       var expected = [0, 0, 0, 0]

@@ -49,32 +49,38 @@ import Testing
       model, whole: model, count: count, clients: clients, crashes: crashes, histories: histories)
   }
 
-  @Test(.needs(.time)) func readsAndWritesAgree() throws {
+  @Test(.needs(.time, gate: .extended)) func readsAndWritesAgree() throws {
     try expectAgreement(Register(), count: 9, clients: 5)
   }
 
-  @Test(.needs(.time)) func storesAgree() throws {
+  @Test(.needs(.time, gate: .extended)) func storesAgree() throws {
     try expectAgreement(KeyValueStore(), whole: WholeStore(), count: 9)
   }
 
-  @Test(.needs(.time)) func registersAgree() throws {
+  @Test(.needs(.time, gate: .extended)) func registersAgree() throws {
     try expectAgreement(CASRegister(), count: 9)
     try expectAgreement(CASRegister(), count: 10, clients: 7, crashes: 2, histories: 500)
   }
 
-  @Test(.needs(.time)) func locksAgree() throws {
+  @Test(.needs(.time, gate: .extended)) func locksAgree() throws {
     try expectAgreement(Lock(), count: 9, clients: 5)
   }
 
-  @Test(.needs(.time)) func ownerLocksAgree() throws {
+  @Test(.needs(.time, gate: .extended)) func ownerLocksAgree() throws {
     try expectAgreement(OwnerLock(), count: 9, clients: 5)
   }
 
-  @Test(.needs(.time)) func queuesAgree() throws { try expectAgreement(FIFO(), count: 8) }
+  @Test(.needs(.time, gate: .extended)) func queuesAgree() throws {
+    try expectAgreement(FIFO(), count: 8)
+  }
 
-  @Test(.needs(.time)) func setsAgree() throws { try expectAgreement(NumberSet(), count: 9) }
+  @Test(.needs(.time, gate: .extended)) func setsAgree() throws {
+    try expectAgreement(NumberSet(), count: 9)
+  }
 
-  @Test(.needs(.time)) func bagsAgree() throws { try expectAgreement(Bag(), count: 8, crashes: 4) }
+  @Test(.needs(.time, gate: .extended)) func bagsAgree() throws {
+    try expectAgreement(Bag(), count: 8, crashes: 4)
+  }
 
   // MARK: - Bounds
 
@@ -102,7 +108,8 @@ import Testing
     #expect(looks == 6)
   }
 
-  @Test(.needs(.time), arguments: [1 << 20, 5 << 20, 20 << 20]) func theMemoryIsKept(limit: Int) {
+  @Test(.needs(.time, gate: .extended), arguments: [1 << 20, 5 << 20, 20 << 20])
+  func theMemoryIsKept(limit: Int) {
     var search = LinearizationSearch(FIFO(), hard(20), maximumBytes: limit)
     #expect(search.advance(by: .max) == .outOfMemory)
     #expect(search.bytes > limit * 9 / 10 && search.bytes < limit * 11 / 10, "\(search.bytes)")
@@ -166,7 +173,7 @@ import Testing
     }
   }
 
-  @Test(.needs(.time)) func hashesFindWhatWasAdded() {
+  @Test(.needs(.time, gate: .extended)) func hashesFindWhatWasAdded() {
     var index = HashIndex()
     var draws = SeededGenerator(seed: 5)
     var hashes: [UInt32] = []

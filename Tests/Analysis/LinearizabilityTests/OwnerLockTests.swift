@@ -45,7 +45,7 @@ import Testing
   }
 
   /// From the text to the verdict, against a search that shares no code with the model.
-  @Test(.needs(.time)) func verdictsAgreeWithBruteForce() throws {
+  @Test(.needs(.time, gate: .extended)) func verdictsAgreeWithBruteForce() throws {
     var (valid, invalid, hidden) = (0, 0, 0)
     for seed in 0..<UInt64(600) {
       let (lines, calls) = LockCall.history(seed: seed)

@@ -55,7 +55,7 @@ import Testing
   }
 
   @Test(
-    .needs(.time),
+    .needs(.time, gate: .extended),
     arguments: [
       ["a", "b", "ab", "c", "d", ""], ["\r", "\n", "x", "y"], ["e", "\u{301}", "\u{E9}", "x"],
       ["K", "\u{212A}", "x"],

@@ -48,7 +48,7 @@ import Testing
   }
 
   @Test(
-    .needs(.time),
+    .needs(.time, gate: .extended),
     arguments: [
       ("bbb", "p", true), ("bbb", "b", false), ("bbb", "x", false), ("bbb", "", false),
       ("bpb", "ppp", true), ("bbp", "ppb", false), ("bbp", "p", false), ("bpp", "ppp", false),

@@ -12,7 +12,7 @@ import YAMLDocuments
 
 @testable import Management
 
-@Suite(.needs(.processes)) struct AttachedFaultTests {
+@Suite(.needs(.processes, gate: .attached)) struct AttachedFaultTests {
   private static let node = "{name: rabbit@a, management: 'http://127.0.0.1:1'}"
 
   @Test func theTemplateAndEachVersionProvideTheSameFaults() throws {

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// `stoat assess` from the command line to its page, on the embedded broker.
-@Suite(.needs(.processes)) struct AssessTests {
+@Suite(.needs(.processes, gate: .migration)) struct AssessTests {
   private let scratch: ScratchDirectory
 
   init() throws { scratch = try ScratchDirectory() }

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// Which queue groups `stoat assess` tests, and which share a test.
-@Suite(.needs(.processes)) struct AssessedGroupsTests {
+@Suite(.needs(.processes, gate: .migration)) struct AssessedGroupsTests {
   private let scratch: ScratchDirectory
 
   init() throws { scratch = try ScratchDirectory() }

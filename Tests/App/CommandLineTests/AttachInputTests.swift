@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// Addresses as people write them, and addresses that are not one cluster.
-@Suite(.needs(.processes)) struct AttachInputTests {
+@Suite(.needs(.processes, gate: .attached)) struct AttachInputTests {
   private static let uri = "amqp://app:SECRET@127.0.0.1:1"
   /// Refused for attached brokers after the addresses are read, and before any connection.
   private static let refused = ["--kinds", "mirrored"]

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// `stoat broker` runs a node in its own process, as `stoat-node broker` does.
-@Suite(.needs(.processes)) struct BrokerStartTests {
+@Suite(.needs(.processes, gate: .extended)) struct BrokerStartTests {
   @Test func `signals and exit codes are those of the node`() async throws {
     let scratch = try ScratchDirectory()
     let host = LocalHost()

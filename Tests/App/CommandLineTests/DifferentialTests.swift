@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// Stoat's verdicts on generated programs, against the bugs planted in them.
-@Suite(.needs(.processes)) struct DifferentialTests {
+@Suite(.needs(.processes, gate: .applications)) struct DifferentialTests {
   @Test func noBrokenProgramPassesAndNoCorrectOneFails() async throws {
     let scratch = try ScratchDirectory()
     let result = try await LocalHost().run(

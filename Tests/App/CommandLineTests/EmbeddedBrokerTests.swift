@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// Our own broker is judged like any other; scripts/soak/broker does it with all scenarios.
-@Suite(.needs(.processes)) struct EmbeddedBrokerTests {
+@Suite(.needs(.processes, gate: .extended)) struct EmbeddedBrokerTests {
   /// The faults of the library scenarios with these names, shortened to fit a net-tick of 2 s.
   private static let scenarios: [(name: String, nodes: Int, steps: [String])] = [
     (

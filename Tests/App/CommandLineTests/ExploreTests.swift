@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// `stoat explore` on the simulator, alone and in a night.
-@Suite(.needs(.processes)) struct ExploreTests {
+@Suite(.needs(.processes, gate: .extended)) struct ExploreTests {
   private let scratch: ScratchDirectory
 
   init() throws {

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// `prompt-stoat`, the program of Examples/PromptDelivery, as its user runs it.
-@Suite(.needs(.processes)) struct ExtendedProgramTests {
+@Suite(.needs(.processes, gate: .extended)) struct ExtendedProgramTests {
   private static let burst = "compare --workload burst --require prompt-delivery --no-control -q"
 
   /// Only the kill matters: it comes while most of the second burst is still queued.

@@ -6,7 +6,7 @@ import TestNeeds
 import TestSupport
 
 /// `stoat check --checker general`, as its users and programs meet it.
-@Suite(.needs(.processes)) struct GeneralCheckTests {
+@Suite(.needs(.processes, gate: .extended)) struct GeneralCheckTests {
   private let scratch: ScratchDirectory
 
   init() throws {

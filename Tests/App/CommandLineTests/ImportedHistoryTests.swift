@@ -6,7 +6,7 @@ import TestNeeds
 import TestSupport
 
 /// Jepsen histories and the machine-readable answer, as programs meet them.
-@Suite(.needs(.processes)) struct ImportedHistoryTests {
+@Suite(.needs(.processes, gate: .extended)) struct ImportedHistoryTests {
   private let scratch: ScratchDirectory
 
   init() throws {

@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 /// What `make install` leaves works without this directory and without Swift.
-@Suite(.needs(.processes, .releaseBuild, .root)) struct InstallTests {
+@Suite(.needs(.processes, .releaseBuild, .root, gate: .extended)) struct InstallTests {
   private let scratch: ScratchDirectory
   private let root: String
 

@@ -9,7 +9,7 @@ import TestSupport
 import Testing
 
 /// `stoat assess` from a definitions export to a verified bundle.
-@Suite(.needs(.processes)) struct InstallationAssessmentTests {
+@Suite(.needs(.processes, gate: .migration)) struct InstallationAssessmentTests {
   private static let example = ProjectFiles.root + "/docs/examples/definitions.json"
   private let scratch: ScratchDirectory
 

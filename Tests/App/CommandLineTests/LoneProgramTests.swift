@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// `stoat` without `stoat-node` next to it, as `swift run stoat` builds it.
-@Suite(.needs(.processes)) struct LoneProgramTests {
+@Suite(.needs(.processes, gate: .extended)) struct LoneProgramTests {
   private let scratch: ScratchDirectory
   private let host = LocalHost()
 

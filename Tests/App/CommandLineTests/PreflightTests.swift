@@ -9,7 +9,7 @@ import Testing
 ///
 /// The real command gets a runs directory that cannot be created. If its preflight passes, that is
 /// its first error, and no node starts.
-@Suite(.needs(.processes)) struct PreflightTests {
+@Suite(.needs(.processes, gate: .extended)) struct PreflightTests {
   private static let systems = [
     "--system rabbitmq", "--rabbitmq 4.0.5 --khepri", "--rabbitmq 4.9.9", "--system embedded",
     "--system simulated", "--attach amqp://127.0.0.1:1",

@@ -6,7 +6,7 @@ import Testing
 
 /// The rehearsals in Tests/Fixtures/42de577c still open, and today's `migrate.sh` has the interface
 /// of the released one.
-@Suite(.needs(.processes)) struct ReleasedMigrationTests {
+@Suite(.needs(.processes, gate: .migration)) struct ReleasedMigrationTests {
   private let fixtures = ProjectFiles.root + "/Tests/Fixtures/42de577c/"
   private let scratch: ScratchDirectory
 

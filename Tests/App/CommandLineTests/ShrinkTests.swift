@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// `stoat shrink` as a user runs it, on a planted bug in the simulator.
-@Suite(.needs(.processes)) struct ShrinkTests {
+@Suite(.needs(.processes, gate: .extended)) struct ShrinkTests {
   private let scratch: ScratchDirectory
 
   init() throws {

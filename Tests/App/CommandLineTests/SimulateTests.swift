@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// `stoat simulate` as a user runs it, beside the same broker in real processes.
-@Suite(.needs(.processes), .serialized) struct SimulateTests {
+@Suite(.needs(.processes, gate: .extended), .serialized) struct SimulateTests {
   private let scratch: ScratchDirectory
   private let host = LocalHost()
 

@@ -12,26 +12,11 @@ import Testing
 
   init() throws { scratch = try ScratchDirectory() }
 
-  private func expectPageAgrees(_ name: String, steps: Int) async throws {
-    let command = Command(
-      ProjectFiles.root + "/scripts/test/tutorials",
-      ["--stoat", StoatProgram.path("stoat"), "--keep", scratch.path, name],
-      environment: ProcessInfo.processInfo.environment)
-    let result = try await LocalHost().run(command, timeout: .seconds(600))
-    #expect(result.ending == .exited(0), "\(result.output)\(result.errors)")
-    #expect(result.output.ranges(of: "\(name): ok: ").count == steps)
-  }
-
-  @Test(arguments: [("migration", 1), ("application", 4)])
-  func theCommandsPrintWhatThePageShows(name: String, steps: Int) async throws {
-    try await expectPageAgrees(name, steps: steps)
-  }
-
   /// The second command of this tutorial is that of `make demo`, so one run tests both.
   @Test func theFirstRunIsTheDemo() async throws {
     let page = try ProjectFiles.text("docs/tutorials/first-run.md")
     #expect(page.contains("\n\(RabbitMQInstallation.embeddedDemo)\n"))
-    try await expectPageAgrees("first-run", steps: 3)
+    try await scratch.expectPageAgrees("first-run", steps: 3)
 
     let command = Command(
       ProjectFiles.root + "/scripts/test/demo", [scratch.file("first-run-2.txt")],
@@ -56,5 +41,29 @@ import Testing
       ["-c", compare, ProjectFiles.root + "/scripts/test/tutorials", shown, printed])
     let result = try await LocalHost().run(command, timeout: .seconds(60))
     #expect(result.succeeded && (result.output == "None\n") == agrees, "\(result)")
+  }
+}
+
+@Suite(.needs(.processes, gate: .migration)) struct MigrationTutorialTests {
+  @Test func theCommandsPrintWhatThePageShows() async throws {
+    try await ScratchDirectory().expectPageAgrees("migration", steps: 1)
+  }
+}
+
+@Suite(.needs(.processes, gate: .applications)) struct ApplicationTutorialTests {
+  @Test func theCommandsPrintWhatThePageShows() async throws {
+    try await ScratchDirectory().expectPageAgrees("application", steps: 4)
+  }
+}
+
+extension ScratchDirectory {
+  fileprivate func expectPageAgrees(_ name: String, steps: Int) async throws {
+    let command = Command(
+      ProjectFiles.root + "/scripts/test/tutorials",
+      ["--stoat", StoatProgram.path("stoat"), "--keep", path, name],
+      environment: ProcessInfo.processInfo.environment)
+    let result = try await LocalHost().run(command, timeout: .seconds(600))
+    #expect(result.ending == .exited(0), "\(result.output)\(result.errors)")
+    #expect(result.output.ranges(of: "\(name): ok: ").count == steps)
   }
 }

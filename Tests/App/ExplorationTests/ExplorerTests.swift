@@ -47,7 +47,7 @@ import Workloads
     return (corpus, summary.tally.situations)
   }
 
-  @Test(.needs(.time)) func aSkippedStepDoesNotShiftTheLaterOnes() async throws {
+  @Test(.needs(.time, gate: .extended)) func aSkippedStepDoesNotShiftTheLaterOnes() async throws {
     let yaml = """
       name: skipped
       summary: The first step waits for an election that does not come.
@@ -66,7 +66,8 @@ import Workloads
   }
 
   /// At full size, there are more runs than the search plans ahead.
-  @Test(.needs(.time)) func theResultDoesNotDependOnTheNumberOfJobs() async throws {
+  @Test(.needs(.time, gate: .extended)) func theResultDoesNotDependOnTheNumberOfJobs() async throws
+  {
     let runs = Repetitions.choose(short: 12, full: 80)
     var parallel = settings("parallel", runs: runs)
     parallel.jobs = 3
@@ -78,7 +79,7 @@ import Workloads
     #expect(Paths.readableEntries(of: parallel.runsDirectory) == ["explore"])
   }
 
-  @Test(.needs(.time)) func aSearchResumesFromItsCorpus() async throws {
+  @Test(.needs(.time, gate: .extended)) func aSearchResumesFromItsCorpus() async throws {
     let first = try await outcome(of: settings("runs", runs: 3))
     let second = try await outcome(of: settings("runs", runs: 3))
     let whole = try await outcome(of: settings("whole", runs: 6))
@@ -94,7 +95,9 @@ import Workloads
     ("members-not-stored", "recoverable state"), ("acks-not-stored", "recoverable state"),
   ]
 
-  @Test(.needs(.time), arguments: storageBugs.prefix(Repetitions.choose(short: 2, full: .max)))
+  @Test(
+    .needs(.time, gate: .extended),
+    arguments: storageBugs.prefix(Repetitions.choose(short: 2, full: .max)))
   func aBugInStorageOrSuccessionIsFound(bug: String, guarantee: String) async throws {
     var search = settings("runs", runs: 300, bugs: [bug])
     search.target.kinds = QueueKind.defaults
@@ -102,7 +105,7 @@ import Workloads
     #expect(try await Explorer(search).run().findings.first?.signature.guarantee == guarantee)
   }
 
-  @Test(.needs(.time)) func theSummaryHasEveryKeyOfItsFormat() async throws {
+  @Test(.needs(.time, gate: .extended)) func theSummaryHasEveryKeyOfItsFormat() async throws {
     func keys(_ value: JSONValue?) -> [String] {
       if case .array(let all)? = value { return keys(all.first) }
       guard case .object(let members)? = value else { return [] }
@@ -118,7 +121,7 @@ import Workloads
     #expect(keys(written["findings"]) == keys(stored["findings"]))
   }
 
-  @Test(.needs(.time)) func aPlantedBugIsFoundAndItsRunIsKept() async throws {
+  @Test(.needs(.time, gate: .extended)) func aPlantedBugIsFoundAndItsRunIsKept() async throws {
     var search = settings("runs", runs: 500, bugs: ["early-answer"])
     search.stopsAtFirstFinding = true
     let summary = try await Explorer(search).run()
@@ -143,7 +146,7 @@ import Workloads
     #expect(summary.ending == .interrupted && summary.exitCode == 2)
   }
 
-  @Test(.needs(.time)) func theRunsOfAKilledSearchAreRemoved() async throws {
+  @Test(.needs(.time, gate: .extended)) func theRunsOfAKilledSearchAreRemoved() async throws {
     let search = settings("runs", runs: 1)
     for name in ["", "/abandoned", "/kept", "/explore", "/explore/old", "/explore/old/active"] {
       try Paths.makeDirectory(search.runsDirectory + name)

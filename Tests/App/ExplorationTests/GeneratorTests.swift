@@ -11,7 +11,7 @@ import Testing
 import Workloads
 
 /// Generated drafts are valid, survivable, affordable and varied.
-@Suite(.needs(.time)) struct GeneratorTests {
+@Suite(.needs(.time, gate: .extended)) struct GeneratorTests {
   private static func target(_ profile: SystemTraits.CostProfile) -> GenerationTarget {
     GenerationTarget(profile: profile, kinds: QueueKind.defaults, workloads: WorkloadCatalogue.all)
   }

@@ -3,4 +3,5 @@ import TestNeeds
 import Testing
 
 /// Parent of the suites whose proxies lie in front of one shared RabbitMQ node.
-@Suite(.needs(.rabbitMQ), .serialized, SharedCluster(nodes: 1)) struct LiveLiarTests {}
+@Suite(.needs(.rabbitMQ, gate: .attached), .serialized, SharedCluster(nodes: 1))
+struct LiveLiarTests {}

@@ -36,7 +36,8 @@ import Testing
   }
 
   /// Even seeds lose nothing.
-  @Test(.needs(.time), arguments: 1...30 as ClosedRange<UInt64>) func itFindsWhatWasPlanted(
+  @Test(.needs(.time, gate: .applications), arguments: 1...30 as ClosedRange<UInt64>)
+  func itFindsWhatWasPlanted(
     seed: UInt64
   ) throws {
     var random = SeededGenerator(seed: seed)

@@ -8,7 +8,7 @@ import Testing
 @testable import Systems
 
 /// Where a cluster is that already runs, and what its brokers can do.
-@Suite(.needs(.processes)) struct AttachedAddressTests {
+@Suite(.needs(.processes, gate: .attached)) struct AttachedAddressTests {
   @Test func whatIsLeftOutHasTheBrokersDefaults() throws {
     let address = try AttachedAddress(parsing: "amqp://host")
     #expect(address.host == "host")

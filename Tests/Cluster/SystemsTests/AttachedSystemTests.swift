@@ -10,7 +10,7 @@ import Testing
 @testable import Systems
 
 /// Attaching from a host that has no machine: whatever the system does there goes through `Host`.
-@Suite(.needs(.processes)) struct AttachedSystemTests {
+@Suite(.needs(.processes, gate: .attached)) struct AttachedSystemTests {
   private let clock = LeapingClock()
   private let journal = RecordingJournal()
   private let host: ScriptedHost

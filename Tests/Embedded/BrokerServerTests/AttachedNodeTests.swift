@@ -5,7 +5,7 @@ import TestNeeds
 import TestSupport
 import Testing
 
-@Suite(.needs(.processes)) struct AttachedNodeTests {
+@Suite(.needs(.processes, gate: .extended)) struct AttachedNodeTests {
   @Test func anAttachedRunNamesAnotherBrokerAndClaimsNoChange() async throws {
     let directory = try ScratchDirectory()
     let settings = try NodeProcess.cluster(1, in: directory)[0]

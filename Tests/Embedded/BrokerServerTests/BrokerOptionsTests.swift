@@ -8,7 +8,7 @@ import TestSupport
 import Testing
 
 /// What `stoat-node broker` takes on its command line and in the file of `--config`.
-@Suite(.needs(.processes)) struct BrokerOptionsTests {
+@Suite(.needs(.processes, gate: .extended)) struct BrokerOptionsTests {
   private func run(_ arguments: [String]) async throws -> CommandResult {
     try await LocalHost().run(
       Command(NodeProcess.program, ["broker"] + arguments), timeout: .seconds(20))

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// Programs whose authors never heard of this broker; `scripts/bootstrap --tests` installs them.
-@Suite(.needs(.processes)) struct ClientProgramTests {
+@Suite(.needs(.processes, gate: .extended)) struct ClientProgramTests {
   private static let script = ProjectFiles.root + "/scripts/test/try-pika"
 
   @Test func `applications written with pika go on when their node dies`() async throws {

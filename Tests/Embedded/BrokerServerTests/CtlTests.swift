@@ -8,7 +8,7 @@ import TestSupport
 import Testing
 
 /// `stoat ctl` against a `stoat broker` that runs with its defaults in the same directory.
-@Suite(.needs(.processes)) struct CtlTests {
+@Suite(.needs(.processes, gate: .extended)) struct CtlTests {
   /// The commands of RabbitMQ's guide to mirrored queues.
   private static let script = #"""
     set -e

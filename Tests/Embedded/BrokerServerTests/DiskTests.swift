@@ -8,7 +8,7 @@ import Testing
 
 @testable import BrokerServer
 
-@Suite(.needs(.processes)) struct DiskTests {
+@Suite(.needs(.processes, gate: .extended)) struct DiskTests {
   private let scratch: ScratchDirectory
 
   init() throws { scratch = try ScratchDirectory() }

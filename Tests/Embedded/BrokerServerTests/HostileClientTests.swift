@@ -9,7 +9,7 @@ import Testing
 
 /// Clients that mean harm, or know no better: the others go on, and the node's memory is bounded.
 /// scripts/soak/broker asks for more of them.
-@Suite(.needs(.processes)) struct HostileClientTests {
+@Suite(.needs(.processes, gate: .extended)) struct HostileClientTests {
   private static let connections =
     getenv("STOAT_HALF_OPEN").flatMap { Int(String(cString: $0)) } ?? 1_000
   private static let conversations =

@@ -8,7 +8,7 @@ import Testing
 
 /// Nodes that are killed at any moment: while they write, while they begin a file or empty one,
 /// while they read what they have. scripts/soak/broker asks for many kills.
-@Suite(.needs(.processes)) struct KillTests {
+@Suite(.needs(.processes, gate: .extended)) struct KillTests {
   private static let kills =
     getenv("STOAT_KILLS").flatMap { Int(String(cString: $0)) } ?? 10
 

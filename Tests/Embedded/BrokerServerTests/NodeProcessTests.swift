@@ -8,7 +8,7 @@ import TestNeeds
 import TestSupport
 import Testing
 
-@Suite(.needs(.processes)) struct NodeProcessTests {
+@Suite(.needs(.processes, gate: .extended)) struct NodeProcessTests {
   private static func queue(_ kind: FieldValue) -> QueueDeclaration {
     QueueDeclaration(
       queue: "q", durable: true, arguments: ["x-queue-type": kind])

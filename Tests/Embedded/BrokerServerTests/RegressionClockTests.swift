@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// The clock of a node's process goes on across restarts.
-@Suite(.needs(.processes)) struct RegressionClockTests {
+@Suite(.needs(.processes, gate: .extended)) struct RegressionClockTests {
   @Test func aMessageExpiresWhileItsNodeIsDown() async throws {
     let directory = try ScratchDirectory()
     let settings = try NodeProcess.cluster(1, in: directory)[0]

@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 /// Nodes that get next to no processor time, as on a machine that builds something.
-@Suite(.needs(.processes)) struct StarvedNodeTests {
+@Suite(.needs(.processes, gate: .extended)) struct StarvedNodeTests {
   private static let messages = 5_000
   /// scripts/soak/broker asks for 19.
   private static let niceness =

@@ -7,7 +7,7 @@ import Testing
 @testable import BrokerServer
 
 /// What is written for others to read: requests, settings, greetings, frames, the log.
-@Suite(.needs(.processes)) struct WordsTests {
+@Suite(.needs(.processes, gate: .extended)) struct WordsTests {
   static let policy = Policy(name: "p", pattern: "^a", priority: -2, definition: #"{"a":1}"#)
 
   @Test(arguments: [

@@ -16,7 +16,7 @@ import Testing
     return network
   }
 
-  @Test(.needs(.time), arguments: [UInt64](1...60))
+  @Test(.needs(.time, gate: .extended), arguments: [UInt64](1...60))
   func `single failures of synchronised replicas lose and duplicate nothing`(seed: UInt64) throws {
     var policy = all
     policy.syncMode = .automatic

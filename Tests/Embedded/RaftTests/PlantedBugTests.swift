@@ -15,7 +15,7 @@ struct PlantedBugTests {
     ("M7", .stateMachineSafety), ("leader-truncates", .leaderAppendOnly),
   ]
 
-  @Test("Weather shows them", .needs(.time), arguments: traces)
+  @Test("Weather shows them", .needs(.time, gate: .extended), arguments: traces)
   func weather(name: String, invariant: Invariant) throws {
     let bug = try #require(PlantedRaftBugs.named.first { $0.name == name }?.bug)
     for seed in 1...40 as ClosedRange<UInt64> {

@@ -9,7 +9,7 @@ import Testing
 @Suite("Throughput")
 struct ThroughputTests {
   /// Prints what a proposal costs all three members together; asserts nothing about time.
-  @Test("Proposals of a group of three", .needs(.time), arguments: [1, 16, 256])
+  @Test("Proposals of a group of three", .needs(.time, gate: .extended), arguments: [1, 16, 256])
   func proposals(batch: Int) throws {
     var trio = Trio()
     let start = trio.applied

@@ -10,7 +10,9 @@ struct WeatherTests {
   /// `STOAT_RAFT_SEEDS` makes the run longer: each seed is 10,000 steps, a million in all without.
   static let seeds = ProcessInfo.processInfo.environment["STOAT_RAFT_SEEDS"].flatMap(UInt64.init)
 
-  @Test("The guarantees of Raft hold whatever happens", .needs(.time), arguments: [3, 5])
+  @Test(
+    "The guarantees of Raft hold whatever happens", .needs(.time, gate: .extended),
+    arguments: [3, 5])
   func holds(members: Int) {
     var (entries, changes, restores, terms) = (0, 0, 0, 0)
     for seed in 1...(Self.seeds ?? 50) {

@@ -89,7 +89,7 @@ import Testing
     #expect(try bench.methods() == [.basic(.ack(deliveryTag: 1, multiple: false))])
   }
 
-  @Test(.needs(.time)) func confirmsInAnyOrder() throws {
+  @Test(.needs(.time, gate: .extended)) func confirmsInAnyOrder() throws {
     for seed in 0..<200 as Range<UInt64> {
       var generator = SeededGenerator(seed: seed)
       var bench = try ServerBench.opened()

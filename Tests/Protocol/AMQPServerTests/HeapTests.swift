@@ -59,7 +59,7 @@ struct HeapTests {
     return writer.take()
   }
 
-  @Test(.needs(.time)) func floods() async {
+  @Test(.needs(.time, gate: .extended)) func floods() async {
     await #expect(processExitsWith: .success) {
       let question = try ServerBench.bytes([.queue(.declare(QueueDeclaration(queue: "q")))])
       let confirm = try ServerBench.bytes([.confirm(.select())])

@@ -6,7 +6,7 @@ import TestNeeds
 import Testing
 
 /// Clients that send rubbish: an answer by the protocol or an end, never a trap, never a heap.
-@Suite(.needs(.time)) struct MutationTests {
+@Suite(.needs(.time, gate: .extended)) struct MutationTests {
   /// How many damaged frames are sent, and how many handshakes tried; `STOAT_MUTATIONS` makes it a
   /// soak.
   private static let rounds =

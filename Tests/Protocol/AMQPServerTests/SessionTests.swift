@@ -5,7 +5,7 @@ import TestNeeds
 import Testing
 
 /// The client's machine and the broker's machine talk over arrays of bytes.
-@Suite(.needs(.time)) struct SessionTests {
+@Suite(.needs(.time, gate: .extended)) struct SessionTests {
   /// How the bytes are cut on their way, in both directions.
   enum Cut: Hashable {
     case nowhere

@@ -4,7 +4,7 @@ import TestNeeds
 import TestSupport
 import Testing
 
-@Suite(.needs(.rabbitMQ)) struct ApplicationDefinitionsTests {
+@Suite(.needs(.rabbitMQ, gate: .applications)) struct ApplicationDefinitionsTests {
   /// The programs declare nothing, and may only publish to one exchange.
   @Test func anApplicationRunsInItsOwnVirtualHost() async throws {
     let (scratch, programs) = (try ScratchDirectory(), ProjectFiles.root + "/Tests/Programs")

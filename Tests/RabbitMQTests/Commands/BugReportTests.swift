@@ -7,7 +7,7 @@ import Testing
 
 /// `stoat bug-report` on a crash of Debian 12's RabbitMQ. scripts/soak/bug-reports has the bugs
 /// that need faults.
-@Suite(.needs(.rabbitMQ)) struct BugReportTests {
+@Suite(.needs(.rabbitMQ, gate: .extended)) struct BugReportTests {
   @Test func aReproductionShowsItsBugAndItsControlDoesNot() async throws {
     let scratch = try ScratchDirectory()
     func stoat(_ line: String) async throws -> CommandResult {

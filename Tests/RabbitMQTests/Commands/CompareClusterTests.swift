@@ -10,7 +10,7 @@ import TestSupport
 import Testing
 
 /// The main job on a real RabbitMQ, as a user runs it.
-@Suite(.needs(.rabbitMQ), .serialized) struct CompareClusterTests {
+@Suite(.needs(.rabbitMQ, gate: .extended), .serialized) struct CompareClusterTests {
   private let scratch: ScratchDirectory
   private let host = LocalHost()
 

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// What `stoat assess` says about definitions, compared with what RabbitMQ does with them.
-@Suite(.needs(.rabbitMQ)) struct MigrationTests {
+@Suite(.needs(.rabbitMQ, gate: .migration)) struct MigrationTests {
   @Test func policiesResolveAsOnRabbitMQ() async throws {
     try await expectProgram("scripts/test/policies", prints: "effective policies: 200 of 200")
   }

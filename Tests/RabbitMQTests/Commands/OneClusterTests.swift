@@ -3,7 +3,7 @@ import TestNeeds
 import TestSupport
 import Testing
 
-@Suite(.needs(.rabbitMQ)) struct OneClusterTests {
+@Suite(.needs(.rabbitMQ, gate: .extended)) struct OneClusterTests {
   /// The workers of its workload share a connection, too.
   @Test func runsShareOneRabbitMQAfterOneControl() async throws {
     let scratch = try ScratchDirectory()

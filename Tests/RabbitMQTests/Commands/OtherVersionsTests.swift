@@ -9,7 +9,7 @@ import TestSupport
 import Testing
 
 /// Versions of RabbitMQ beside the installed one: scripts/rabbitmq has unpacked 4.0.5 before.
-@Suite(.needs(.rabbitMQ)) struct OtherVersionsTests {
+@Suite(.needs(.rabbitMQ, gate: .extended)) struct OtherVersionsTests {
   private let scratch: ScratchDirectory
 
   init() throws { scratch = try ScratchDirectory() }

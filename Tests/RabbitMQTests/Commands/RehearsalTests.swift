@@ -10,7 +10,7 @@ import Testing
 /// A directory with an export, for `stoat rehearse` on single nodes. Each rehearsal has its own
 /// suite, so that they run side by side. scripts/soak/rehearsal has the forms with three nodes.
 private struct RehearsalDirectory {
-  /// `make test` installs 3.13.7 and 4.2.5 where micromamba exists, and otherwise says that it has
+  /// The gates install 3.13.7 and 4.2.5 where micromamba exists, and otherwise say that they have
   /// not tested an upgrade. Debian's versions then stand in, which have no upgrade in place.
   static let hasCondaForge =
     getenv("STOAT_CI") != nil
@@ -40,7 +40,7 @@ private struct RehearsalDirectory {
   }
 }
 
-@Suite(.needs(.rabbitMQ)) struct InPlaceRehearsalTests {
+@Suite(.needs(.rabbitMQ, gate: .migration)) struct InPlaceRehearsalTests {
   @Test func inPlaceLosesNothingAndItsBundleVerifies() async throws {
     let directory = try RehearsalDirectory()
     let target = RehearsalDirectory.hasCondaForge ? "4.2.5" : RehearsalDirectory.source
@@ -108,7 +108,7 @@ private struct RehearsalDirectory {
   }
 }
 
-@Suite(.needs(.rabbitMQ)) struct RetryQueueRehearsalTests {
+@Suite(.needs(.rabbitMQ, gate: .migration)) struct RetryQueueRehearsalTests {
   /// The restart of the node would lose the messages that expire meanwhile.
   @Test func atMostOnceDeadLetteringStopsTheUpgrade() async throws {
     let directory = try RehearsalDirectory()
@@ -136,7 +136,7 @@ private struct RehearsalDirectory {
   }
 }
 
-@Suite(.needs(.rabbitMQ)) struct BlueGreenRehearsalTests {
+@Suite(.needs(.rabbitMQ, gate: .migration)) struct BlueGreenRehearsalTests {
   @Test func aNightRehearsesBlueGreen() async throws {
     let directory = try RehearsalDirectory()
     try directory.scratch.write(
@@ -163,7 +163,7 @@ private struct RehearsalDirectory {
 }
 
 /// scripts/soak/migration runs the other cases.
-@Suite(.needs(.rabbitMQ)) struct MigrationScriptTests {
+@Suite(.needs(.rabbitMQ, gate: .migration)) struct MigrationScriptTests {
   @Test func threeSituationsLoseNothing() async throws {
     let versions = RehearsalDirectory.hasCondaForge ? "3.13.7 4.2.5" : "3.10.8 3.10.8"
     let cases = ["stripped-policy", "raised-limit", "migration-exchange", "stored-progress"]
@@ -177,7 +177,7 @@ private struct RehearsalDirectory {
   }
 }
 
-@Suite(.needs(.rabbitMQ)) struct BadProcedureTests {
+@Suite(.needs(.rabbitMQ, gate: .migration)) struct BadProcedureTests {
   /// The stored script needs 3.13.7 and 4.2.5.
   @Test func aScriptThatLosesMessagesAtAFullQueueOrDropsABindingIsCaught() async throws {
     guard RehearsalDirectory.hasCondaForge else {

@@ -8,7 +8,7 @@ import Testing
   @Test(
     .enabled(
       if: LocalHost().isDirectory(TestedRabbitMQ.home(of: "3.13.7")),
-      "needs RabbitMQ 3.13.7, which make test installs with micromamba"))
+      "needs RabbitMQ 3.13.7, which make test-all installs with micromamba"))
   func theTracesFindADivergenceAndAgreeWithTheHistory() async throws {
     try await expectProgram(
       "Tests/Programs/replica_traces.py", ["3.13.7"], prints: "ok: the replicas of")

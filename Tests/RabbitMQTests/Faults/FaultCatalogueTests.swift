@@ -37,7 +37,7 @@ import Workloads
     [firstRun, [(2, .killHost(n3)), (8, .start(n3))], [(2, .restart(n3))]]
     + Repetitions.choose(short: [], full: kills)
 
-  /// In `make test`, `CompareClusterTests` has the real kill.
+  /// In the gates, `CompareClusterTests` has the real kill.
   private static let kills: [Faults] = [
     [(2, .kill(n3)), (3, .start(n3))], [(2, .kill(.all)), (3, .start(.all))],
   ]

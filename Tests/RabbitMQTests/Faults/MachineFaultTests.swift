@@ -9,7 +9,7 @@ import TestSupport
 import Testing
 
 /// Clock faults, packet loss and corruption on a real cluster: first pretended, then done.
-@Suite(.needs(.rabbitMQ, .root)) struct MachineFaultTests {
+@Suite(.needs(.rabbitMQ, .root, gate: .extended)) struct MachineFaultTests {
   private typealias Catalogue = FaultCatalogueTests
   private static let (n2, n3) = (FaultTarget.node(NodeID(2)), FaultTarget.node(NodeID(3)))
   private static let faults: [Fault] = [

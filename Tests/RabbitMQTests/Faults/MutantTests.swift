@@ -7,7 +7,7 @@ import Testing
   @Test(
     .enabled(
       if: LocalHost().isDirectory(TestedRabbitMQ.home(of: "4.2.5")),
-      "needs RabbitMQ 4.2.5, which make test installs with micromamba"))
+      "needs RabbitMQ 4.2.5, which make test-all installs with micromamba"))
   func aScenarioCatchesBugsInRaft() async throws {
     let mutants = [
       "vote_ignores_log", "minority_elects", "leader_commits_alone", "term_not_stored",

@@ -11,7 +11,7 @@ import Testing
 
 /// A real cluster whose nodes are on three hosts, and the controller on none of them: this machine
 /// under three names and three addresses.
-@Suite(.needs(.rabbitMQ)) struct SeveralHostsTests {
+@Suite(.needs(.rabbitMQ, gate: .extended)) struct SeveralHostsTests {
   private let n1 = NodeID(1)
   private let n2 = NodeID(2)
   private let n3 = NodeID(3)

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// `stoat rabbitmq` without a network: downloads come from scripts that stand in for the tools.
-@Suite(.needs(.processes)) struct RabbitMQCommandTests: InstallationTesting {
+@Suite(.needs(.processes, gate: .extended)) struct RabbitMQCommandTests: InstallationTesting {
   let scratch: ScratchDirectory
 
   init() throws { scratch = try ScratchDirectory() }

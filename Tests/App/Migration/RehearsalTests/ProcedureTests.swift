@@ -238,7 +238,7 @@ import Testing
   }
 
   @Test(
-    .needs(.time),
+    .needs(.time, gate: .migration),
     arguments: [
       "kill", "kil@empty-1", "kill@emty-1", "back@upgrade-1-4-2", "none,kill@empty-1",
     ])

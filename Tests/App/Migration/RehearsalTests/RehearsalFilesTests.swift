@@ -42,7 +42,7 @@ import Testing
 
   /// Format 2: a script of release 0.3.0 strips a policy, and deletes an exchange.
   @Test(
-    .needs(.time),
+    .needs(.time, gate: .migration),
     arguments: [
       ("", "", ""), ("rehearsal.json", "invalid", "valid"),
       ("run-1/apps/record.json", #""found": "quorum""#, #""found": "classic""#),
@@ -61,7 +61,7 @@ import Testing
   }
 
   /// The script stopped with the exit code of a finding, whatever its last line says.
-  @Test(.needs(.time)) func theExitCodeOfTheScriptIsStored() throws {
+  @Test(.needs(.time, gate: .migration)) func theExitCodeOfTheScriptIsStored() throws {
     let directory = try BundleAccess.open(
       ProjectFiles.root + "/Tests/Fixtures/rehearsal-3.tar.gz", accepting: [.run, .rehearsal])
     let files = try #require(RehearsalFiles(at: directory))
@@ -73,7 +73,7 @@ import Testing
     #expect(record.migration?.executions.first?.offersAcceptance == true)
   }
 
-  @Test(.needs(.time)) func anOverloadedMachineQualifiesThePauses() throws {
+  @Test(.needs(.time, gate: .migration)) func anOverloadedMachineQualifiesThePauses() throws {
     let directory = try BundleAccess.open(
       ProjectFiles.root + "/Tests/Fixtures/rehearsal-2.tar.gz", accepting: [.run, .rehearsal])
     let files = try #require(RehearsalFiles(at: directory))

@@ -29,7 +29,7 @@ import Testing
     return Set(quorum.compactMap { $0.text("name") }).subtracting(["audit.log"])
   }
 
-  @Test(.needs(.time), arguments: ["in-place", "blue-green"])
+  @Test(.needs(.time, gate: .migration), arguments: ["in-place", "blue-green"])
   func onlyTheSelectedQueuesAreConverted(route: String) async throws {
     let plan = try await plan(route: route) { $0.queues = ["orders.paid@shop", "invoices.send"] }
     for procedure in [plan.procedure, plan.tested] {
@@ -38,7 +38,7 @@ import Testing
     #expect(plan.procedure.risks.contains { $0.contains("stay classic") })
   }
 
-  @Test(.needs(.time)) func aGroupSelectsItsQueues() async throws {
+  @Test(.needs(.time, gate: .migration)) func aGroupSelectsItsQueues() async throws {
     let group = try #require(
       try await plan().whole.survey.groups.first { $0.readiness == .unchanged })
     let plan = try await plan { $0.groups = ["\(group.id)"] }
@@ -157,7 +157,7 @@ import Testing
   /// An edit to a queue that the sample lacks would not be rehearsed, and a script in place would
   /// miss the files of its last batches.
   @Test(
-    .needs(.time),
+    .needs(.time, gate: .migration),
     arguments: [
       ("in-place", false, 111), ("blue-green", true, 111), ("blue-green", false, 100),
     ])

@@ -4,7 +4,7 @@ import Foundation
 import TestNeeds
 import Testing
 
-@Suite("Journal: random runs", .needs(.time))
+@Suite("Journal: random runs", .needs(.time, gate: .extended))
 struct JournalRandomTests {
   /// More of them in a soak, best in a release build.
   private static let steps =

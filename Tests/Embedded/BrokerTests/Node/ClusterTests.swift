@@ -254,7 +254,7 @@ import Testing
   }
 
   /// After a thousand changes the catalogue is in a snapshot.
-  @Test(.needs(.time), arguments: [1, 1_100] as [Int32])
+  @Test(.needs(.time, gate: .extended), arguments: [1, 1_100] as [Int32])
   func `policies are known to all nodes and outlive them`(changes: Int32) throws {
     var cluster = try NodeCluster()
     _ = cluster.addGuest(at: 1)

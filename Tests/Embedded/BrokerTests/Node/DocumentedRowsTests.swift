@@ -86,7 +86,8 @@ import Testing
   }
 
   /// A vote that nobody wins is repeated after one to two seconds.
-  @Test(.needs(.time)) func `deliveries pause while another leader is elected, and not for long`()
+  @Test(.needs(.time, gate: .extended))
+  func `deliveries pause while another leader is elected, and not for long`()
     throws
   {
     let pauses = try (1...5 as ClosedRange<UInt64>).map { try pause(seed: $0) }

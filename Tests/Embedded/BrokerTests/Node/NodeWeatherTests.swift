@@ -124,7 +124,7 @@ import Testing
     }
   }
 
-  @Test(.needs(.time), arguments: 1...8 as ClosedRange<UInt64>)
+  @Test(.needs(.time, gate: .extended), arguments: 1...8 as ClosedRange<UInt64>)
   func `a quorum queue loses nothing that was confirmed`(seed: UInt64) throws {
     var run = try Run(seed: seed, FirstDayTests.quorum)
     for step in 0..<400 {

@@ -53,7 +53,8 @@ import Testing
     }
   }
 
-  @Test(.needs(.time)) func `M8 loses what somebody held when the log became a snapshot`() throws {
+  @Test(.needs(.time, gate: .extended))
+  func `M8 loses what somebody held when the log became a snapshot`() throws {
     for planted in [[], .snapshotWithoutHeld] as [PlantedBugs] {
       var cluster = try NodeCluster(1, planted: planted)
       let guest = cluster.addGuest(at: 0)

@@ -34,7 +34,7 @@ import Testing
     #expect(cluster.depth(of: "q", on: 2) == 3)
   }
 
-  @Test(.needs(.time))
+  @Test(.needs(.time, gate: .extended))
   func `a node whose snapshot holds all metadata serves clients after a restart`() throws {
     var cluster = try NodeCluster()
     _ = cluster.addGuest(at: 0)

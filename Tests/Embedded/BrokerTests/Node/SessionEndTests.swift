@@ -20,7 +20,7 @@ import Testing
   }
 
   /// The leader dies at some time after a client has published and left.
-  @Test(.needs(.time), arguments: Array(stride(from: 0, through: 6_000, by: 250)))
+  @Test(.needs(.time, gate: .extended), arguments: Array(stride(from: 0, through: 6_000, by: 250)))
   func `what a client published before it left is in the queue once, and nobody goes on about it`(
     microseconds: Int
   ) throws {

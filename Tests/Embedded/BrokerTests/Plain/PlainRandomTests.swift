@@ -12,7 +12,7 @@ struct PlainRandomTests {
 
   @Test(
     "Every message is in one place, in its order, and the journal has what is persistent",
-    .needs(.time))
+    .needs(.time, gate: .extended))
   func agreement() throws {
     let length: UInt64 = 500
     for seed in 0..<Self.steps / length {

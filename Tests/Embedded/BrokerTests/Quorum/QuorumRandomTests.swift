@@ -12,7 +12,7 @@ struct QuorumRandomTests {
 
   @Test(
     "The queue does what the plainest one does, on two replicas, with snapshots in between",
-    .needs(.time))
+    .needs(.time, gate: .extended))
   func agreement() {
     let length: UInt64 = 600
     var seen = Set<String>()
