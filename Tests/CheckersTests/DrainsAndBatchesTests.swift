@@ -124,7 +124,8 @@ import Testing
     #expect(throws: JepsenError.self) { try imported(lines) }
   }
 
-  @Test(.needs(.time), arguments: [false, true]) func randomHistoriesAreJudgedSoundly(
+  @Test(.needs(.time, gate: .extended), arguments: [false, true])
+  func randomHistoriesAreJudgedSoundly(
     isLosing: Bool
   ) throws {
     var conclusive = 0

@@ -94,7 +94,7 @@ import Testing
   }
 
   /// A history may have as many publishers as messages.
-  @Test(.needs(.time)) func manyPublishersAreJudged() throws {
+  @Test(.needs(.time, gate: .extended)) func manyPublishersAreJudged() throws {
     let enqueues = (0..<40_000).flatMap { number in
       ["\(number + 5) invoke enqueue \(number)", "\(number + 5) ok enqueue \(number)"]
     }
@@ -171,7 +171,7 @@ import Testing
   }
 
   /// A queue that keeps its promises is never accused, whatever crashes.
-  @Test(.needs(.time)) func aCorrectQueueIsNeverAccused() throws {
+  @Test(.needs(.time, gate: .extended)) func aCorrectQueueIsNeverAccused() throws {
     var doubts = 0
     var held = 0
     for seed in Sample.seeds(0..<10_000) {
@@ -186,7 +186,9 @@ import Testing
   }
 
   /// What is lost is counted exactly where nothing crashed, and never overrated where it did.
-  @Test(.needs(.time), arguments: [false, true]) func lossesAreFound(canCrash: Bool) throws {
+  @Test(.needs(.time, gate: .extended), arguments: [false, true]) func lossesAreFound(
+    canCrash: Bool
+  ) throws {
     var found = 0
     for seed in Sample.seeds(0..<5_000) {
       let (history, queue) = try RandomQueue.make(seed: seed, losing: true, canCrash: canCrash)
@@ -201,7 +203,8 @@ import Testing
   }
 
   /// What the ledger says of a history it says of its export too.
-  @Test(.needs(.time), arguments: [false, true]) func exportsAreJudgedLikeTheirOriginals(
+  @Test(.needs(.time, gate: .extended), arguments: [false, true])
+  func exportsAreJudgedLikeTheirOriginals(
     isCalm: Bool
   ) throws {
     for seed in Sample.seeds(0..<2_000) {

@@ -40,7 +40,7 @@ import Testing
     }
   }
 
-  @Test(.needs(.time)) func segmentsGiveWhatTheWholeGives() throws {
+  @Test(.needs(.time, gate: .extended)) func segmentsGiveWhatTheWholeGives() throws {
     let scratch = try Scratch()
     let path = scratch.file("halves.edn")
     var histories = 0

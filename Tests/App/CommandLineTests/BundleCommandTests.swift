@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// `stoat bundle` and `stoat verify` as processes: exit codes, agents, memory and temporary files.
-@Suite(.needs(.processes)) struct BundleCommandTests {
+@Suite(.needs(.processes, gate: .extended)) struct BundleCommandTests {
   private let fixtures = ProjectFiles.root + "/Tests/Fixtures/"
   private let scratch: ScratchDirectory
 

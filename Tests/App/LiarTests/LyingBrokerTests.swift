@@ -11,7 +11,7 @@ import TestSupport
 import Testing
 
 /// The whole program against brokers that lie, each in one way: a real broker behind a proxy.
-@Suite(.needs(.rabbitMQ), .serialized) struct LyingBrokerTests {
+@Suite(.needs(.rabbitMQ, gate: .extended), .serialized) struct LyingBrokerTests {
   /// Those of CI; `make soak` sets STOAT_ALL_LIES and has them all told on every route.
   static let attached: [Lie] = [
     .dropsConfirmed, .corruptsBody, .duplicates, .reorders, .confirmsTwice, .repeatsTag,

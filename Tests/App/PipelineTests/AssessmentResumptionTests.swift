@@ -46,7 +46,9 @@ import Testing
     return first.directory
   }
 
-  @Test(.needs(.time)) func aResumedAssessmentMakesOnlyTheMissingRuns() async throws {
+  @Test(.needs(.time, gate: .migration)) func aResumedAssessmentMakesOnlyTheMissingRuns()
+    async throws
+  {
     let directory = try await interruptAfterOneRun()
     let unfinished = try RunDirectory.create(under: directory, name: "cut", seed: 1, unixSeconds: 0)
     try unfinished.write([], to: unfinished.spec)
@@ -68,7 +70,9 @@ import Testing
     #expect(!Paths.isFile(directory + "/.progress.json"))
   }
 
-  @Test(.needs(.time)) func anAssessmentThatRanOutOfBudgetIsSealedAndContinues() async throws {
+  @Test(.needs(.time, gate: .migration)) func anAssessmentThatRanOutOfBudgetIsSealedAndContinues()
+    async throws
+  {
     func run(_ series: AssessmentSeries) async throws -> (made: [Int], found: Assessment) {
       var made: [Int] = []
       _ = try await series.recover()

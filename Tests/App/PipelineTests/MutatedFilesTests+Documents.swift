@@ -36,7 +36,8 @@ extension MutatedFilesTests {
     #expect(try TestPlan(parsing: plan.canonicalText) == plan)
   }
 
-  @Test(.needs(.time), arguments: WorkloadCatalogue.all.map { $0.name }) func plans(
+  @Test(.needs(.time, gate: .extended), arguments: WorkloadCatalogue.all.map { $0.name })
+  func plans(
     workload: String
   ) throws {
     var options = try PlanOptions(Scenario(yaml: StoredPlan.scenario, file: "every-step"))
@@ -49,7 +50,7 @@ extension MutatedFilesTests {
   }
 
   /// The plan of a run is changed, and its history is not.
-  @Test(.needs(.time)) func plansOfRuns() throws {
+  @Test(.needs(.time, gate: .extended)) func plansOfRuns() throws {
     let run = RandomRun(seed: 1)
     let directory = RunDirectory(existing: scratch.path)
     try SmallFile.replace(directory.history, with: run.history.encoded())
@@ -59,7 +60,7 @@ extension MutatedFilesTests {
     #expect(refused < Int(count))
   }
 
-  @Test(.needs(.time)) func results() throws {
+  @Test(.needs(.time, gate: .extended)) func results() throws {
     let run = RandomRun(seed: 1)
     let directory = RunDirectory(existing: scratch.path)
     try SmallFile.replace(directory.plan, with: Array(run.plan.canonicalText.utf8))
@@ -83,7 +84,7 @@ extension MutatedFilesTests {
     #expect(texts.allSatisfy { !$0.isEmpty })
   }
 
-  @Test(.needs(.time)) func schedules() throws {
+  @Test(.needs(.time, gate: .extended)) func schedules() throws {
     let refused = try expectAnswers(
       "schedule.yaml", Array(StoredPlan.scenario.utf8),
       refuses: { $0 is DocumentError || $0 is NoText }

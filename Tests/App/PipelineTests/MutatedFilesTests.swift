@@ -74,11 +74,11 @@ import TestSupport
     }
   }.joined()
 
-  @Test(.needs(.time)) func historiesOfQueuesInEDN() throws {
+  @Test(.needs(.time, gate: .extended)) func historiesOfQueuesInEDN() throws {
     try expectAnswers("queue.edn", Array(Self.queue.utf8), judgeQueue)
   }
 
-  @Test(.needs(.time)) func historiesOfOurOwn() throws {
+  @Test(.needs(.time, gate: .extended)) func historiesOfOurOwn() throws {
     let imported = try JepsenImport(JepsenHistory(parsing: Array(Self.queue.utf8)), name: "q")
     try expectAnswers("history.stoat", imported.history.encoded(), judgeQueue)
     let edn = try imported.history.jepsen(of: QueueID(0)).bytes

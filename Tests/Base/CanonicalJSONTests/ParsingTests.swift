@@ -51,7 +51,7 @@ import Testing
     }
   }
 
-  @Test(.needs(.time)) func boundsDepthAndSize() throws {
+  @Test(.needs(.time, gate: .extended)) func boundsDepthAndSize() throws {
     let deep = String(repeating: "[", count: 64) + String(repeating: "]", count: 64)
     #expect(throws: Never.self) { try JSONValue(parsing: deep) }
     #expect(throws: JSONError.self) { try JSONValue(parsing: "[" + deep + "]") }
@@ -65,7 +65,9 @@ import Testing
     #expect(throws: JSONError.self) { try JSONValue(parsing: repeatElement(0x20, count: 17 << 20)) }
   }
 
-  @Test(.needs(.time)) func everyCutAndEveryChangedByteOfATextIsAValueOrAnError() throws {
+  @Test(.needs(.time, gate: .extended)) func everyCutAndEveryChangedByteOfATextIsAValueOrAnError()
+    throws
+  {
     let text = Array(#"{"a":[1,-20,"x\u00e9\n",{"b":null,"c":[true,false]}],"é":"😀"}"#.utf8)
     _ = try JSONValue(parsing: text)
     for length in 0..<text.count {

@@ -15,7 +15,7 @@ import Testing
 @testable import CheckerModels
 
 /// What is left of a wrong history shows the same wrong, and needs every message that is left.
-@Suite(.needs(.time)) struct WitnessReductionTests {
+@Suite(.needs(.time, gate: .extended)) struct WitnessReductionTests {
   /// How many wrong histories are reduced; `STOAT_REDUCTIONS` sets it.
   static let histories =
     ProcessInfo.processInfo.environment["STOAT_REDUCTIONS"].flatMap(UInt64.init) ?? 400

@@ -4,6 +4,7 @@ import Environment
 import Harness
 import Judging
 import Operations
+import TestNeeds
 import Testing
 
 @Suite struct SpecificationTruthTests {
@@ -15,7 +16,7 @@ import Testing
     return try #require(report.finding(.linearizableFIFO, of: QueueID(0)))
   }
 
-  @Test func theCheckerAgreesWithAnExhaustiveSearch() throws {
+  @Test(.needs(.time)) func theCheckerAgreesWithAnExhaustiveSearch() throws {
     var (legal, illegal, missed, withLosses) = (0, 0, 0, 0)
     for seed in Sample.seeds(0..<100_000).map(Int.init) {
       var random = SeededGenerator(seed: UInt64(seed))

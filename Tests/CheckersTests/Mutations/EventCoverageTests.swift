@@ -75,7 +75,8 @@ import Testing
     return types
   }
 
-  @Test(.needs(.time), arguments: EventType.allCases) func whatABrokerSaysIsPutWrong(
+  @Test(.needs(.time, gate: .extended), arguments: EventType.allCases)
+  func whatABrokerSaysIsPutWrong(
     type: EventType
   ) throws {
     switch Self.row(of: type) {

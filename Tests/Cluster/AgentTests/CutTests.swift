@@ -9,7 +9,7 @@ import Testing
 
 /// The connection is lost at every place: nothing is done twice, and nothing is called done that
 /// was not.
-@Suite(.needs(.processes), .timeLimit(.minutes(10))) struct CutTests {
+@Suite(.needs(.processes, gate: .extended), .timeLimit(.minutes(10))) struct CutTests {
   private let agent = StoatProgram.path("stoat-node")
   /// The number of trials with random cuts; `make soak` asks for more.
   private let trials = getenv("STOAT_CUTS").flatMap { Int(String(cString: $0)) } ?? 10

@@ -7,7 +7,7 @@ import TestNeeds
 import Testing
 
 /// Random system calls and power losses on the mounted file system and on `DiskModel`.
-@Suite(.needs(.processes, .fuse)) struct DiskModelTests {
+@Suite(.needs(.processes, .fuse, gate: .extended)) struct DiskModelTests {
   private static let seeds =
     getenv("STOAT_DISK_SEEDS").flatMap { UInt64(String(cString: $0)) } ?? 10
 

@@ -11,7 +11,7 @@ import Testing
 
 /// The way to a host is cut at every place, from the first byte of its sshd on: nothing is done
 /// twice, nothing is called done that was not, and no call takes longer than it may.
-@Suite(.needs(.processes), .timeLimit(.minutes(60))) struct CutPathTests {
+@Suite(.needs(.processes, gate: .extended), .timeLimit(.minutes(60))) struct CutPathTests {
   private let server: SSHServer
   private let scratch: ScratchDirectory
   private let program: NodeProgramFile

@@ -7,7 +7,7 @@ import Testing
 @testable import Operations
 
 @Suite struct BinaryHistoryTests {
-  @Test(.needs(.time), arguments: [1_000, 40_000, 1 << 20])
+  @Test(.needs(.time, gate: .extended), arguments: [1_000, 40_000, 1 << 20])
   func randomHistoriesComeBack(blockBytes: Int) throws {
     var sampler = EventSampler(seed: UInt64(blockBytes))
     let history = sampler.history(events: 100_000)

@@ -69,7 +69,7 @@ import Testing
     #expect(Reading(bytes).ending?.isComplete == true)
   }
 
-  @Test(.needs(.time)) func everyFlippedBitIsNoticed() throws {
+  @Test(.needs(.time, gate: .extended)) func everyFlippedBitIsNoticed() throws {
     let (bytes, _) = try Self.file()
     for index in bytes.indices {
       for bit in 0..<8 {

@@ -8,7 +8,7 @@ import Testing
 
 /// Payloads whose checksums are good and whose content is not.
 @Suite struct HostilePayloadTests {
-  @Test(.needs(.time)) func randomPayloadsAreEventsOrErrors() {
+  @Test(.needs(.time, gate: .extended)) func randomPayloadsAreEventsOrErrors() {
     var random = SeededGenerator(seed: 3)
     var events = 0
     var errors = 0
@@ -30,7 +30,7 @@ import Testing
     #expect(errors > 10_000)
   }
 
-  @Test(.needs(.time)) func mutatedPayloadsAreEventsOrErrors() {
+  @Test(.needs(.time, gate: .extended)) func mutatedPayloadsAreEventsOrErrors() {
     var sampler = EventSampler(seed: 4)
     var random = SeededGenerator(seed: 4)
     let payload =
@@ -51,7 +51,7 @@ import Testing
     #expect(ends == 100_000)
   }
 
-  @Test(.needs(.time)) func mutatedHeadersAreHeadersOrErrors() throws {
+  @Test(.needs(.time, gate: .extended)) func mutatedHeadersAreHeadersOrErrors() throws {
     var random = SeededGenerator(seed: 5)
     let payload = try EventSampler.header.payload
     var headers = 0

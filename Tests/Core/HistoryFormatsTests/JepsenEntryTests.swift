@@ -27,7 +27,7 @@ import Testing
     }
   }
 
-  @Test(.needs(.time), arguments: JepsenSamples.all.indices)
+  @Test(.needs(.time, gate: .extended), arguments: JepsenSamples.all.indices)
   func chunksMayEndAnywhere(sample: Int) throws {
     let bytes = Array(JepsenSamples.all[sample].text.utf8)
     let whole = try JepsenEntries(parsing: bytes)
@@ -134,7 +134,7 @@ import Testing
   }
 
   /// A mutated file gives entries or an error on one of its lines, wherever a chunk ends.
-  @Test(.needs(.time), arguments: JepsenSamples.all.indices)
+  @Test(.needs(.time, gate: .extended), arguments: JepsenSamples.all.indices)
   func mutationsAreSurvived(sample: Int) {
     var draws = SeededGenerator(seed: UInt64(sample))
     let original = Array(JepsenSamples.all[sample].text.utf8)

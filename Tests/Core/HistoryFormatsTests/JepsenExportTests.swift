@@ -208,7 +208,7 @@ import Testing
   }
 
   /// Whatever a history holds, what comes of it is a Jepsen history that is read again.
-  @Test(.needs(.time)) func anyHistoryCanBeExported() throws {
+  @Test(.needs(.time, gate: .extended)) func anyHistoryCanBeExported() throws {
     for seed in 0..<200 as Range<UInt64> {
       var sampler = EventSampler(seed: seed)
       let history = sampler.history(events: 300)

@@ -92,7 +92,7 @@ import Testing
     if let value = Int64(number), number != "007" { #expect(read(" ")?.first?.time == value) }
   }
 
-  @Test(.needs(.time)) func columnsCountFromTheLineNotTheChunk() throws {
+  @Test(.needs(.time, gate: .extended)) func columnsCountFromTheLineNotTheChunk() throws {
     let long = String(repeating: "{:process :nemesis :type :info :f :x} ", count: 60_000)
     var parts = JepsenParts()
     var found: JepsenError?
@@ -155,7 +155,7 @@ import Testing
     }
   }
 
-  @Test(.needs(.time)) func changedBytesAreSurvived() {
+  @Test(.needs(.time, gate: .extended)) func changedBytesAreSurvived() {
     var draws = SeededGenerator(seed: 77)
     var errors = 0
     for _ in 0..<5_000 {
@@ -168,7 +168,7 @@ import Testing
     #expect(errors > 2_500)
   }
 
-  @Test(.needs(.time)) func garbageIsSurvived() {
+  @Test(.needs(.time, gate: .extended)) func garbageIsSurvived() {
     var draws = SeededGenerator(seed: 78)
     let pieces = ["{", "}", "[", ":f ", ":process 1 ", ":type :ok ", "\"", "#_", "#", "\\", ";\n"]
     var errors = 0

@@ -82,7 +82,7 @@ struct JepsenSampler {
 }
 
 @Suite struct JepsenRoundTripTests {
-  @Test(.needs(.time), arguments: [true, false])
+  @Test(.needs(.time, gate: .extended), arguments: [true, false])
   func randomHistoriesComeBack(isNumbered: Bool) throws {
     for seed in 0..<2_000 as Range<UInt64> {
       var sampler = JepsenSampler(seed: seed)

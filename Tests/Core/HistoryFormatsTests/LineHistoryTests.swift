@@ -8,7 +8,7 @@ import Testing
 @testable import Operations
 
 @Suite struct LineHistoryTests {
-  @Test(.needs(.time)) func randomHistoriesComeBack() throws {
+  @Test(.needs(.time, gate: .extended)) func randomHistoriesComeBack() throws {
     var sampler = EventSampler(seed: 21)
     let history = sampler.orderedHistory(events: 100_000)
     #expect(try History.decode(lines: history.lines) == history)
@@ -74,7 +74,7 @@ import Testing
     #expect(error == .line(4, problem: "the end line counts 3 events, but 2 were read"))
   }
 
-  @Test(.needs(.time)) func theFastReaderAgreesWithTheOther() throws {
+  @Test(.needs(.time, gate: .extended)) func theFastReaderAgreesWithTheOther() throws {
     var sampler = EventSampler(seed: 23)
     var random = SeededGenerator(seed: 23)
     let events = Publishes.events(publishes: 500) + (0..<3_000).map { _ in sampler.next() }

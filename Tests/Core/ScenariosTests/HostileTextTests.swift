@@ -24,7 +24,7 @@ import YAMLDocuments
   }
 
   @Test(
-    .needs(.time),
+    .needs(.time, gate: .extended),
     arguments: [
       String(repeating: "[", count: 500_000), String(repeating: "{a: ", count: 200_000),
       String(repeating: "- ", count: 500_000), String(repeating: "? ", count: 8),
@@ -80,7 +80,7 @@ import YAMLDocuments
   }
 
   /// Changes of the library's texts: one byte, one line, one cut.
-  @Test(.needs(.time)) func mutatedTextsAreReadOrRefused() {
+  @Test(.needs(.time, gate: .extended)) func mutatedTextsAreReadOrRefused() {
     var draws = SeededGenerator(seed: 11)
     let bytes = Array("\n\t :-{}[]#&*!|>'\"%@`,?~.0189azn\u{0}\u{7F}".utf8) + [0xC3, 0xFF]
     var (accepted, refused) = (0, 0)

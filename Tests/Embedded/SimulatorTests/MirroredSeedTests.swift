@@ -29,8 +29,9 @@ import Testing
     return options.simulatedPlan(seed: seed, drawsFaults: true)
   }
 
-  @Test(.needs(.time), arguments: 0..<3 as Range<UInt64>) func honestSeedsPass(part: UInt64) throws
-  {
+  @Test(.needs(.time, gate: .extended), arguments: 0..<3 as Range<UInt64>) func honestSeedsPass(
+    part: UInt64
+  ) throws {
     for seed in (part * 12 + 1)...(part * 12 + Repetitions.choose(short: 4, full: 12)) {
       let result = try trial(drawnPlan(seed, kinds: [.mirrored, .quorum]))
       #expect(result.complaints == [], "seed \(seed)")
@@ -38,7 +39,9 @@ import Testing
     }
   }
 
-  @Test(.needs(.time), arguments: bounds) func aPlantedBugIsFound(bug: String, lastSeed: UInt64)
+  @Test(.needs(.time, gate: .extended), arguments: bounds) func aPlantedBugIsFound(
+    bug: String, lastSeed: UInt64
+  )
     throws
   {
     let finder = try #require(Complaint.Finder(ofPlanted: bug))
@@ -51,7 +54,7 @@ import Testing
   }
 
   @Test(
-    .needs(.time),
+    .needs(.time, gate: .extended),
     arguments: [
       ("losing", LossCause.splitBrain), ("late-mirror", LossCause.unsynchronisedPromotion),
     ])
@@ -80,7 +83,7 @@ import Testing
     }
   }
 
-  @Test(.needs(.time)) func aComparisonRunsAllPoliciesRepeatably() throws {
+  @Test(.needs(.time, gate: .extended)) func aComparisonRunsAllPoliciesRepeatably() throws {
     var options = PlanOptions()
     options.comparePolicies()
     let plan = options.simulatedPlan(seed: 1, drawsFaults: true)

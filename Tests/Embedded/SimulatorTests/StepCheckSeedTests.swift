@@ -9,7 +9,7 @@ import TestSupport
 import Testing
 
 /// The step checks in whole runs with random faults.
-@Suite(.needs(.time)) struct StepCheckSeedTests {
+@Suite(.needs(.time, gate: .extended)) struct StepCheckSeedTests {
   private func run(
     _ seed: UInt64, planted: PlantedBugs = [], checksSteps: Bool = true
   ) throws -> SimulatedRun.Outcome {

@@ -229,7 +229,7 @@ import Testing
     #expect(bench.outcome(of: limit + 1) == .failed(.notWritten(.queueFull)))
   }
 
-  @Test(.needs(.time)) func unconfirmedPublishesAreBounded() throws {
+  @Test(.needs(.time, gate: .extended)) func unconfirmedPublishesAreBounded() throws {
     var bench = try ChannelBench()
     let limit = UInt64(ChannelMachine.maximumUnconfirmed)
     try bench.publish(1...limit)

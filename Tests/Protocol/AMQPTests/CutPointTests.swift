@@ -6,7 +6,7 @@ import Testing
 /// Cuts the connection at every byte of both streams and at every step of the shell, and holds
 /// the outcomes against what the broker really did: `failed` only if it certainly did not do it,
 /// `ok` only if it did, and every token ends exactly once.
-@Suite(.needs(.time)) struct CutPointTests {
+@Suite(.needs(.time, gate: .extended)) struct CutPointTests {
   private let body: [UInt8] = Array("the message".utf8)
 
   /// A command under test: what it needs, and how the truth is read.

@@ -5,7 +5,7 @@ import TestNeeds
 import Testing
 
 /// Frames with random damage: an error or a frame, never a trap, never a heap of memory.
-@Suite(.needs(.time)) struct MutationTests {
+@Suite(.needs(.time, gate: .extended)) struct MutationTests {
   /// A million in all, over the two tests; `STOAT_MUTATIONS` says how many in each.
   private static let count =
     getenv("STOAT_MUTATIONS").flatMap { Int(String(cString: $0)) } ?? 500_000

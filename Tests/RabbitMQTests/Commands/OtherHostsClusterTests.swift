@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// RabbitMQ on three hosts, each with its own sshd. scripts/soak/hosts runs whole scenarios there.
-@Suite(.needs(.rabbitMQ)) struct OtherHostsClusterTests {
+@Suite(.needs(.rabbitMQ, gate: .extended)) struct OtherHostsClusterTests {
   private let host = LocalHost()
 
   @Test func settingsReachTheHostsAndLogsComeBack() async throws {

@@ -6,4 +6,5 @@ import Testing
 ///
 /// Serialized child suites run in the order of their file names. `RabbitMQClusterTests` must be the
 /// last, because its final test stops the cluster.
-@Suite(.needs(.rabbitMQ), .serialized, SharedCluster(nodes: 3)) struct LiveClusterTests {}
+@Suite(.needs(.rabbitMQ, gate: .extended), .serialized, SharedCluster(nodes: 3))
+struct LiveClusterTests {}
