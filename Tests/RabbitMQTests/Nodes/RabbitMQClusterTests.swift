@@ -134,6 +134,17 @@ extension LiveClusterTests {
       }
     }
 
+    /// An election can put the leader on the target before the transfer begins.
+    @Test func aTransferToTheCurrentLeaderSucceeds() async throws {
+      let leader = try #require(try await system.queueStates(["quorum"], on: n1).first?.leader)
+      let queue = QueuePlan(
+        id: QueueID(2), name: "quorum", kind: .quorum,
+        mirroring: Mirroring(replicas: 0, syncMode: .automatic, promoteOnFailure: .always),
+        groupSize: 0, required: [])
+      try await system.transferLeader(of: queue, to: leader)
+      #expect(try await system.queueStates(["quorum"], on: n1).first?.leader == leader)
+    }
+
     @Test func manyQuestionsAtTheSameTime() async throws {
       let system = try system
       let begin = ContinuousClock.now
