@@ -6,7 +6,7 @@ import Testing
 
 /// `scripts/recount` counts the figures of stored runs once more, without any code of ours: none
 /// may differ from what the checkers find.
-@Suite(.needs(.processes)) struct RecountTests {
+@Suite(.needs(.processes, gate: .extended)) struct RecountTests {
   private static let folder = URL(filePath: #filePath).resolvingSymlinksInPath()
     .deletingLastPathComponent()
 

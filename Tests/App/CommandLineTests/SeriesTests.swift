@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// Several runs in one command, and an earlier run once more.
-@Suite(.needs(.processes), .serialized) struct SeriesTests {
+@Suite(.needs(.processes, gate: .extended), .serialized) struct SeriesTests {
   private let scratch: ScratchDirectory
   /// A valid run needs 100 confirms per queue, which this rate gives in one second.
   private let system = [

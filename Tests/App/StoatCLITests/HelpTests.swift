@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// Every command's help has a working example, states defaults and uses standard terms.
-@Suite(.needs(.processes)) struct HelpTests {
+@Suite(.needs(.processes, gate: .extended)) struct HelpTests {
   private struct Page {
     var command: [String]
     var text: String

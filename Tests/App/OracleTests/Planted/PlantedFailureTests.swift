@@ -57,7 +57,9 @@ import Testing
     }
   }
 
-  @Test(.needs(.time)) func aFailurePassesOnlyWhereItsFaultCanCauseIt() async throws {
+  @Test(.needs(.time, gate: .extended)) func aFailurePassesOnlyWhereItsFaultCanCauseIt()
+    async throws
+  {
     let all = try await onOwnThread {
       try Self.honestRuns().flatMap { run in
         try Self.combinations(of: run).map { (run.fault, run.target, $0) }
