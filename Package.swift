@@ -195,14 +195,18 @@ let targets: [Target] = [
     .pure, "Sources/Core/Scenarios",
     ["Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"], optimized: false),
   module(
-    .pure, "Sources/Core/Applications", ["Environment", "CanonicalJSON", "Operations", "Harness"]),
+    .pure, "Sources/Core/Applications",
+    ["Environment", "CanonicalJSON", "Operations", "Harness", "Record"]),
   module(
     .procedure, "Sources/Core/Running",
-    ["Environment", "Locks", "Operations", "Harness", "ClientLogic", "SystemControl"]),
+    ["Environment", "Locks", "Operations", "Harness", "Record", "ClientLogic", "SystemControl"]),
 
   // The extension points
   module(.pure, "Workloads", ["Environment", "Operations", "Harness"]),
-  module(.pure, "Checkers", ["Environment", "Operations", "Features", "Harness"]),
+  module(.pure, "Checkers/Record", ["Environment", "Operations", "Harness"]),
+  module(
+    .pure, "Checkers", ["Environment", "Operations", "Features", "Harness", "Record"],
+    exclude: ["Record"]),
 
   // Protocol
   module(.pure, "Sources/Protocol/AMQP", ["Environment", deque]),
@@ -553,7 +557,8 @@ let targets: [Target] = [
     .unit, "Tests/CheckersTests",
     [
       "Environment", "Operations", "HistoryFormats", "Harness", "SystemControl", "Running",
-      "Checkers", "Linearizability", "Scans", "Judging", "Stories", "MemoryHistories", "Mutations",
+      "Record", "Checkers", "Linearizability", "Scans", "Judging", "Stories", "MemoryHistories",
+      "Mutations",
       "CheckerModels", "TestNeeds",
     ], exclude: ["Cases", "Truth"]),
   tests(.unit, "Tests/Protocol/AMQPTests", ["CRabbitMQ", "Environment", "AMQP", "TestNeeds"]),

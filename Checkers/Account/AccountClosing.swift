@@ -3,20 +3,19 @@ package import Harness
 import Operations
 
 /// Closes the account of every queue: it joins what the checkers placed, holds that against the
-/// census, and makes the queue's totals and its `at-least-once` finding say the same.
+/// confirms of the record, and makes the queue's totals and its `at-least-once` finding say the
+/// same.
 ///
 /// So a queue with a lost message violates `at-least-once`, and one with an unaccounted message
 /// does not hold it, whichever checker knows the message, and even if none does.
 package struct AccountClosing {
-  private let census: ConfirmCensus
-  private let criteria: Criteria
+  private let record: HistoryRecord
   /// By template: the accounts of its churned and bound queues.
   private let sides: [QueueID: [QueueAccount]]
 
   /// `reports` are those of all checkers.
-  package init(_ reports: [CheckerReport], census: ConfirmCensus, criteria: Criteria) {
-    self.census = census
-    self.criteria = criteria
+  package init(_ reports: [CheckerReport], of record: HistoryRecord) {
+    self.record = record
     sides = Dictionary(grouping: reports.flatMap(\.sideAccounts), by: \.queue)
   }
 
@@ -27,17 +26,21 @@ package struct AccountClosing {
     for (index, finding) in report.findings.enumerated() where finding.guarantee == .atLeastOnce {
       findings[finding.queue] = index
     }
+    let late = Dictionary(record.lateConfirms.map { ($0.queue, 1) }, uniquingKeysWith: +)
     let before = Set(report.totals.flatMap(\.measures))
     for place in report.accounts.indices {
       let queue = report.accounts[place].queue
       var side = QueueAccount(queue: queue)
       for other in sides[queue] ?? [] { side.add(other) }
-      let count = census.count(of: queue)
-      let unplaced = max(0, count.all - report.accounts[place].confirms - side.confirms)
+      guard let recorded = (try? record.index.place(of: queue)).map({ record.queues[$0] }) else {
+        continue
+      }
+      let confirms = recorded.confirmed + late[queue, default: 0] + recorded.sideConfirms.all
+      let unplaced = max(0, confirms - report.accounts[place].confirms - side.confirms)
       side.missing += repeatElement(.init(.foreign, .unaccounted(.noRule)), count: unplaced)
       report.accounts[place].add(side)
       report.totals[place].add(side)
-      report.totals[place].lateConfirms = count.late
+      report.totals[place].lateConfirms = late[queue, default: 0] + recorded.sideConfirms.late
       report.totals[place].undecidedCopies = side.undecided.count
       report.totals[place].unaccounted = report.accounts[place].unaccounted.count
       guard let index = findings[queue] else { continue }
@@ -55,16 +58,13 @@ package struct AccountClosing {
       finding.judgement = .violated
       finding.violations += lost
       finding.witnesses += side.witnesses.prefix(
-        max(0, criteria.witnessLimit - own.witnesses.count))
+        max(0, record.criteria.witnessLimit - own.witnesses.count))
     }
     for entry in side.missing {
       guard let (exemption, hasEvidence) = entry.placement.exemption else { continue }
       finding.exemptions.add(exemption, hasEvidence: hasEvidence)
     }
-    guard finding.judgement == .held else { return finding }
-    if let failure = census.failure {
-      finding.judgement = .unknown("the confirms could not be counted: \(failure.reason)")
-    } else if !account.unaccounted.isEmpty {
+    if finding.judgement == .held, !account.unaccounted.isEmpty {
       finding.judgement = .unknown(Self.doubt(about: account.unaccounted))
     }
     return finding

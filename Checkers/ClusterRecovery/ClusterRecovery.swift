@@ -1,7 +1,8 @@
 import Environment
 import Features
 package import Harness
-package import Operations
+import Operations
+package import Record
 
 /// Checks that the cluster is whole at the end of a run, where its partition mode promises that.
 ///
@@ -10,7 +11,7 @@ package import Operations
 ///
 /// A node that is down also gets the boot deadline. A recovery that needed a restart by Stoat gives
 /// unknown. Khepri is assumed with `--khepri` and from RabbitMQ 4.2 on.
-package struct ClusterRecovery: Checker {
+package struct ClusterRecovery: RecordChecker {
   /// The name on the command line.
   package static let name = "cluster-recovery"
   /// What it judges.
@@ -29,31 +30,30 @@ package struct ClusterRecovery: Checker {
   private let criteria: Criteria
   private var vacuity: VacuityGuard
   private var condition: ClusterCondition?
-  private var tracker: FaultEffectTracker
-  private var lag = HarnessLag()
+  private let shared: Analyses
   /// When the drain ended; until then the nodes are polled.
   private var lastPoll: Instant?
   private var drainAttempts = 0
   /// A node that the harness restarted after the last fault.
   private var restarted: NodeID?
 
-  /// A checker for one history.
-  package init(header: HistoryHeader, criteria: Criteria) {
-    self.header = header
-    self.criteria = criteria
+  package static func check(_ record: HistoryRecord, _ shared: Analyses) -> CheckerReport {
+    var checker = ClusterRecovery(header: record.header, criteria: record.criteria, shared: shared)
+    for entry in record.timeline { checker.observe(entry.event) }
+    return checker.report
+  }
+
+  private init(header: HistoryHeader, criteria: Criteria, shared: Analyses) {
+    (self.header, self.criteria, self.shared) = (header, criteria, shared)
     // Recovery does not depend on traffic.
     var unconditional = criteria
     unconditional.minimumConfirmed = 0
     vacuity = VacuityGuard(criteria: unconditional)
     condition = criteria.liveness.map { ClusterCondition($0, nodes: header.nodes) }
-    tracker = FaultEffectTracker(header: header, plan: criteria.liveness)
   }
 
-  /// Takes the next event.
-  @inline(__always)
-  package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
+  private mutating func observe(_ event: TimedEvent) {
     vacuity.observe(event.event)
-    tracker.observe(event)
     switch event.event {
     case .fault:
       condition?.observe(event)
@@ -65,13 +65,12 @@ package struct ClusterRecovery: Checker {
         lastPoll = event.at
         drainAttempts += 1
       }
-    case .watched(let watch): lag.observe(watch, at: event.at)
+
     default: break
     }
   }
 
-  /// What was found; called once, after the last event.
-  package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
+  private var report: CheckerReport {
     var log = ViolationLog(limit: criteria.witnessLimit)
     var untested: String?
     var doubt: String?
@@ -121,7 +120,9 @@ package struct ClusterRecovery: Checker {
       return .untested(
         "the run ended before the cluster's \(deadline.roundedText) to recover had passed")
     }
-    if let late = lag.doubt(from: start, to: end, unseen: deadline / 4, ignoring: deadline / 4) {
+    if let late = shared.lag.doubt(
+      from: start, to: end, unseen: deadline / 4, ignoring: deadline / 4)
+    {
       return .unknown("the cluster was not whole at the end, but \(late)")
     }
     let symptom: LivenessSymptom = isPartition ? .partitioned : .nodeDown
@@ -157,7 +158,7 @@ package struct ClusterRecovery: Checker {
       }
     let maySplit =
       criteria.rules.recordsEffects
-      ? tracker.effects.only(Exemption.manualRecovery.causes).occur(from: .always)
+      ? shared.effects.only(Exemption.manualRecovery.causes).occur(from: .always)
       : faults.includes(where: \.maySplitCluster)
     let mayBePartitioned =
       condition.hasReportedPartition || maySplit || faults.includes { $0.has(.resemblesPartition) }

@@ -1,36 +1,17 @@
 import Environment
 package import Harness
-package import Operations
+import Operations
+package import Record
 
 /// Checks that a drained quorum queue has deleted its segment files and holds no dead letters.
 ///
 /// It reads the storage in `Criteria`, and has no findings without it.
-package struct DiskSpace: Checker {
+package struct DiskSpace: RecordChecker {
   package static let name = "disk-space"
   package static let guarantees: [Guarantee] = [.diskReclaimed]
 
-  private let header: HistoryHeader
-  private let criteria: Criteria
-  private var vacuity: VacuityGuard
-  private var end = Instant.zero
-
-  package init(header: HistoryHeader, criteria: Criteria) {
-    self.header = header
-    self.criteria = criteria
-    vacuity = VacuityGuard(criteria: criteria)
-  }
-
-  package mutating func observe(_ event: TimedEvent) {
-    vacuity.observe(event.event)
-    end = event.at
-  }
-
-  package mutating func observe(_ events: Span<TimedEvent>) {
-    if criteria.storage == nil { return }
-    for place in events.indices { observe(events[place]) }
-  }
-
-  package mutating func conclude() -> CheckerReport {
+  package static func check(_ record: HistoryRecord, _ shared: Analyses) -> CheckerReport {
+    let (header, criteria, end) = (record.header, record.criteria, record.lastEventAt.instant)
     var report = CheckerReport(findings: [], measures: [])
     guard let storage = criteria.storage else { return report }
     for queue in header.queues where Guarantee.diskReclaimed.applies(to: queue) {
@@ -50,7 +31,7 @@ package struct DiskSpace: Checker {
         "the log of \(queue.name) on \($0.node) was still too small for a snapshot"
       }
       report.findings.append(
-        vacuity.finding(
+        shared.vacuity.finding(
           .diskReclaimed, of: queue.id, log, confirmed: .max, exercises: [], untested: untested,
           doubt: Self.doubt(about: replicas)))
     }

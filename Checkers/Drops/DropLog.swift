@@ -61,12 +61,6 @@ struct QueueExposure: Sendable {
   /// Whether a dead-letter queue witnessed its drops.
   var hasWitness = false
 
-  mutating func add(_ trace: Trace, for message: MessageID) -> Int {
-    places[message] = traces.count
-    traces.append(trace)
-    return traces.count - 1
-  }
-
   fileprivate mutating func unsubscribe(_ session: SessionID, at: Int64) {
     guard let place = subscribers.removeValue(forKey: session) else { return }
     subscriptions[place].isLost = true
@@ -97,149 +91,83 @@ struct QueueExposure: Sendable {
   }
 }
 
-/// Records what `DropAnalysis` needs. It runs only if a policy or client choice allows a loss, and
-/// keeps about 100 bytes a message.
+/// What `DropAnalysis` needs of a record. It takes about 100 bytes a message, and is made only if
+/// messages are missing that a policy or client choice may explain.
 struct DropLog: Sendable {
-  private struct Operation: Sendable {
-    var queue: Int
-    var action: Action
-    var at: Int64
-    var session: SessionID?
-  }
-
   private(set) var queues: [QueueExposure]
   private(set) var disturbance: BrokerDisturbance
   private(set) var faults: any DropFaults
-  /// What the faults did; empty until `finish`.
-  private(set) var effects = FaultEffects()
+  let effects: FaultEffects
   /// The messages that reached a dead-letter witness.
-  private(set) var witnessed: Set<MessageID> = []
+  let witnessed: Set<MessageID>
   /// The latest fault or observed failure.
   private(set) var lastDisturbedAt = Int64.min
   /// Whether a client was partitioned from its node, which only heartbeats reveal.
   private(set) var wereClientsCut = false
-  private let index: HistoryIndex
-  private let rules: Rules
-  /// Consumes stay here after they end, because one may be written after its deadline.
-  private var operations: [OperationID: Operation] = [:]
-  private var dequeues: [OperationID] = []
-  private var publishedAt: [MessageID: Int64] = [:]
-  private var sessionsLostAt: [SessionID: Int64] = [:]
   private var firstPausedAt = Int64.max
 
-  init(_ index: HistoryIndex, rules: Rules, faults: any DropFaults) {
-    self.index = index
-    self.rules = rules
-    disturbance = BrokerDisturbance(rules: rules)
-    self.faults = faults
-    queues = Array(repeating: QueueExposure(), count: index.queueCount)
+  init(_ record: HistoryRecord, faults: any DropFaults, under effects: FaultEffects) {
+    disturbance = BrokerDisturbance(rules: record.criteria.rules)
+    (self.faults, self.effects, witnessed) = (faults, effects, record.witnessedDrops)
+    queues = record.queues.map { QueueExposure(hasWitness: $0.hasDropWitness) }
+    let late = Dictionary(record.lateConfirms.map { ($0.message, $0.at.nanoseconds) }) { $1 }
+    for message in record.messages { add(message, confirmedLateAt: late[message.message], record) }
+    for request in record.requests where request.isDequeue && request.isIndeterminate {
+      let lostAt = request.session < 0 ? nil : record.sessions[Int(request.session)].lostAt
+      queues[Int(request.queue)].unansweredDequeues.append(
+        QueueExposure.Dequeue(at: request.invokedAt, sessionLostAt: lostAt))
+    }
+    record.replayDeliveries { step, row in
+      if step == .timeline { return observe(record.timeline[Int(row)], in: record) }
+      let hold = record.holds[Int(row)]
+      let (queue, session) = (Int(hold.queue), SessionID(UInt32(hold.session)))
+      guard hold.message >= 0, let place = queues[queue].subscribers[session] else { return }
+      queues[queue].subscriptions[place].horizon = max(
+        queues[queue].subscriptions[place].horizon, record.messages[Int(hold.message)].invokedAt)
+    }
   }
 
-  /// `quietFrom` is when the last disturbance settles, this event included.
-  mutating func observe(_ event: TimedEvent, quietFrom: Instant) throws(CheckerFailure) {
-    let at = event.at.nanoseconds
-    disturbance.observe(event)
-    faults.observe(event, quietFrom: quietFrom)
-    switch event.event {
-    case .invoked(let invocation): try invoke(invocation, at: at)
-    case .written(let written):
-      operations[written.operation]?.session = written.session
-      subscribe(written, at: at)
-    case .completed(let operation, let outcome): complete(operation, outcome, at: at)
-    case .delivered(let delivery):
-      let queue = try index.place(of: delivery.queue)
-      receive(delivery.receipt, from: queue, at: at)
-    case .sessionLost(let session, _) where !disturbance.isOver:
-      sessionsLostAt[session] = at
+  private mutating func add(
+    _ message: MessageRecord, confirmedLateAt late: Int64?, _ record: HistoryRecord
+  ) {
+    var trace = QueueExposure.Trace(
+      publisher: message.message.client, invokedAt: message.invokedAt,
+      confirmedAt: message.isDeadLetter ? .max : late ?? message.confirmedAt,
+      hasFailed: message.hasFailed, isDeadLetter: message.isDeadLetter)
+    record.holds(of: message) { _, hold in
+      trace.firstReceivedAt = hold.receivedAt
+      trace.lastReceivedAt = max(trace.lastReceivedAt, hold.receivedAt)
+      trace.deliveries += 1
+    }
+    let queue = Int(message.queue)
+    queues[queue].places[message.message] = queues[queue].traces.count
+    queues[queue].traces.append(trace)
+  }
+
+  private mutating func observe(_ entry: TimelineEntry, in record: HistoryRecord) {
+    let at = entry.event.at.nanoseconds
+    disturbance.observe(entry.event)
+    faults.observe(entry.event, quietFrom: entry.quietFrom)
+    let request = entry.request < 0 ? nil : record.requests[Int(entry.request)]
+    switch (entry.event.event, request) {
+    case (.written(let written), let request?) where request.kind == .consume:
+      let queue = Int(request.queue)
+      // A second consume on a session replaces a consumer that the broker cancelled.
+      queues[queue].unsubscribe(written.session, at: at)
+      queues[queue].subscribers[written.session] = queues[queue].subscriptions.count
+      queues[queue].subscriptions.append(
+        .init(startedAt: request.invokedAt, prefetch: Int(request.prefetch)))
+    case (.completed(_, .ok), let request?) where request.kind == .cancel && request.session >= 0:
+      // Deliveries that were in flight may have been requeued unseen.
+      queues[Int(request.queue)].unsubscribe(SessionID(UInt32(request.session)), at: at)
+    case (.sessionLost(let session, _), _) where !disturbance.isOver:
       for queue in queues.indices { queues[queue].unsubscribe(session, at: at) }
-    case .fault(let fault) where !rules.ignoresHarmlessFaults || event.at <= quietFrom:
+    case (.fault(let fault), _)
+    where !record.criteria.rules.ignoresHarmlessFaults || entry.event.at <= entry.quietFrom:
       note(fault, at: at)
-    case .broker(let seen) where !disturbance.isOver: try note(seen, at: at)
+    case (.broker(let seen), _) where !disturbance.isOver: note(seen, at: at, record.index)
     default: break
     }
-  }
-
-  mutating func confirm(_ late: LateConfirm) {
-    guard let queue = try? index.place(of: late.queue),
-      let place = queues[queue].places[late.message]
-    else { return }
-    queues[queue].traces[place].confirmedAt = late.at.nanoseconds
-  }
-
-  /// Collects the dequeues that never got an answer; called once, after the last event.
-  mutating func finish(under effects: FaultEffects) {
-    self.effects = effects
-    for number in dequeues {
-      guard let open = operations[number] else { continue }
-      let lostAt = open.session.flatMap { sessionsLostAt[$0] }
-      queues[open.queue].unansweredDequeues.append(
-        QueueExposure.Dequeue(at: open.at, sessionLostAt: lostAt))
-    }
-  }
-
-  private mutating func invoke(_ invocation: Invocation, at: Int64) throws(CheckerFailure) {
-    let queue = try index.place(of: invocation.queue)
-    operations[invocation.operation] = Operation(queue: queue, action: invocation.action, at: at)
-    switch invocation.action {
-    case .publish(let message):
-      publishedAt[message] = at
-      let trace = QueueExposure.Trace(publisher: message.client, invokedAt: at)
-      _ = queues[queue].add(trace, for: message)
-    case .get, .take, .drain: dequeues.append(invocation.operation)
-    case .consume, .cancel: break
-    }
-  }
-
-  private mutating func subscribe(_ written: Written, at: Int64) {
-    guard let open = operations[written.operation], case .consume(let prefetch) = open.action else {
-      return
-    }
-    // A second consume on a session replaces a consumer that the broker cancelled.
-    queues[open.queue].unsubscribe(written.session, at: at)
-    let place = queues[open.queue].subscriptions.count
-    queues[open.queue].subscribers[written.session] = place
-    queues[open.queue].subscriptions.append(
-      QueueExposure.Subscription(startedAt: open.at, prefetch: Int(prefetch)))
-  }
-
-  private mutating func complete(_ operation: OperationID, _ outcome: Outcome, at: Int64) {
-    guard let open = operations[operation] else { return }
-    switch open.action {
-    case .consume: return
-    case .cancel:
-      // Deliveries that were in flight may have been requeued unseen.
-      if case .ok = outcome, let session = open.session {
-        queues[open.queue].unsubscribe(session, at: at)
-      }
-    case .publish(let message):
-      guard let place = queues[open.queue].places[message] else { break }
-      if outcome.isConfirmed { queues[open.queue].traces[place].confirmedAt = at }
-      if case .fail = outcome { queues[open.queue].traces[place].hasFailed = true }
-    case .get, .take, .drain:
-      if case .info = outcome { return }
-      if case .ok(.message(let receipt)) = outcome { receive(receipt, from: open.queue, at: at) }
-    }
-    operations[operation] = nil
-  }
-
-  private mutating func receive(_ receipt: Receipt, from queue: Int, at: Int64) {
-    guard let invokedAt = publishedAt[receipt.message] else { return }
-    let place: Int
-    if let known = queues[queue].places[receipt.message] {
-      place = known
-    } else {
-      let letter = QueueExposure.Trace(
-        publisher: receipt.message.client, invokedAt: invokedAt, isDeadLetter: true)
-      place = queues[queue].add(letter, for: receipt.message)
-    }
-    var trace = queues[queue].traces[place]
-    trace.firstReceivedAt = min(trace.firstReceivedAt, at)
-    trace.lastReceivedAt = max(trace.lastReceivedAt, at)
-    trace.deliveries += 1
-    queues[queue].traces[place] = trace
-    guard let subscriber = queues[queue].subscribers[receipt.session] else { return }
-    let horizon = max(queues[queue].subscriptions[subscriber].horizon, invokedAt)
-    queues[queue].subscriptions[subscriber].horizon = horizon
   }
 
   private mutating func note(_ fault: FaultEvent, at: Int64) {
@@ -253,20 +181,11 @@ struct DropLog: Sendable {
     if fault.name == "cut-clients" { wereClientsCut = true }
   }
 
-  private mutating func note(_ seen: BrokerEvent, at: Int64) throws(CheckerFailure) {
-    let nodes = seen.node.map { [$0] } ?? []
+  private mutating func note(_ seen: BrokerEvent, at: Int64, _ index: HistoryIndex) {
     switch seen.kind {
-    case .queueOperation:
-      if case .dropped(let message)? = seen.dropReport { witnessed.insert(message) }
-      if seen.dropReport == .bound, let id = seen.queue {
-        let queue = try index.place(of: id)
-        queues[queue].hasWitness = true
-      }
-      return
     case .leader:
-      guard let id = seen.queue else { return }
-      let queue = try index.place(of: id)
-      queues[queue].leaders += nodes
+      guard let id = seen.queue, let queue = try? index.place(of: id) else { return }
+      queues[queue].leaders += seen.node.map { [$0] } ?? []
     case .nodeDown, .partitioned: break
     case .nodeState:
       guard case .node(let state) = seen.evidence, state.hasProcess == false else { return }

@@ -19,6 +19,18 @@ struct PossibleDrops: Sendable {
     allowances = criteria.allowances.filter(\.canLose)
   }
 
+  init(_ record: HistoryRecord) {
+    self.init(header: record.header, criteria: record.criteria)
+    guard isNeeded else { return }
+    for entry in record.timeline { observe(entry.event) }
+    if !isOver { now = record.lastEventAt.instant }
+    for queue in record.queues { publishes[queue.id] = queue.messages.count }
+    hadRequeue = record.holds.contains { $0.end == .requeued }
+    hadClientFailure =
+      hadClientFailure || record.requests.contains { $0.outcome == .indeterminate }
+      || record.messages.contains { $0.isUnanswered || $0.outcome == .nacked }
+  }
+
   /// Whether any queue may drop messages; if not, `observe` does nothing.
   var isNeeded: Bool { !allowances.isEmpty }
 

@@ -19,7 +19,7 @@ struct SessionLoans: Sendable {
     var isFinal: Bool
   }
 
-  private var held = HeldTags()
+  private var held = OpenNumbers<Loan>()
   /// In the order of the settlements.
   private var settled: [Settled] = []
   /// So many of them the queues had before they answered the same channel.
@@ -30,14 +30,13 @@ struct SessionLoans: Sendable {
   mutating func lend(_ loan: Int32, of queue: Int, tag: UInt64, at: Instant) -> Bool {
     receivedAt = at
     guard tag > held.highest else { return false }
-    held.append(HeldTag(tag: tag, slot: MessageSlot(rawValue: UInt32(loan)), queue: queue))
+    held.add(tag, Loan(queue: queue, number: loan))
     return true
   }
 
   /// Takes a settlement; calls `body` with each message that was given back.
   mutating func settle(_ settlement: Settlement, at: Instant, _ body: (Loan) -> Void) {
-    while let tag = held.takeNext(of: settlement) {
-      var loan = Loan(queue: Int(tag.queue), number: Int32(bitPattern: tag.slot.rawValue))
+    while var loan = held.close(settlement.tag, multiple: settlement.multiple) {
       settled.append(Settled(loan: loan, at: at, isFinal: settlement.kind.isFinal))
       if settlement.kind.isFinal { continue }
       // Events of one instant may have happened in either order.
@@ -71,9 +70,7 @@ struct SessionLoans: Sendable {
   /// long before its client learnt of that. Settlements that the queues had are lost only with
   /// their brokers.
   mutating func lose(isDisturbed: Bool, _ body: (Loan) -> Void) {
-    while let tag = held.takeFirst(through: .max) {
-      body(Loan(queue: Int(tag.queue), number: Int32(bitPattern: tag.slot.rawValue)))
-    }
+    while let loan = held.close(0, multiple: true) { body(loan) }
     for message in settled[(isDisturbed ? 0 : passed)...] { body(message.loan) }
     settled = []
     passed = 0

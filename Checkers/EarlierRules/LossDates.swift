@@ -6,7 +6,7 @@ import Operations
 ///
 /// A message was lost once one that was published after its confirm has passed through the queue
 /// while nothing failed: it was then neither waiting, nor in flight to a consumer.
-struct LossDates: LossDating {
+struct LossDates {
   /// Messages that are followed through their queue; several, because some may be lost too.
   private struct Marker: Sendable {
     var messages: [MessageID]
@@ -30,34 +30,36 @@ struct LossDates: LossDating {
   private var nodeFailure: Instant?
   private var lastDestruction: Instant?
 
-  init(queues: Int, rules: RulesVersion) {
-    if rules < .effects { periods = DisturbedPeriods(ignoresClientFaults: false) }
-    markers = Array(repeating: nil, count: queues)
-    passed = Array(repeating: [], count: queues)
+  init(_ record: HistoryRecord) {
+    if record.criteria.rules.version < .effects {
+      periods = DisturbedPeriods(ignoresClientFaults: false)
+    }
+    markers = Array(repeating: nil, count: record.queues.count)
+    passed = Array(repeating: [], count: record.queues.count)
+    record.replay { observe($0, Int($1), at: $2, in: record) }
   }
 
-  @inline(__always)
-  mutating func observe(_ event: TimedEvent, quietFrom: Instant) {
-    switch event.event {
-    case .invoked(let invocation): invoke(invocation, at: event.at)
-    case .delivered(let delivery):
-      receive(delivery.receipt.message, from: Int(delivery.queue.rawValue), at: event.at)
-    case .completed(_, .ok(.message(let receipt))):
-      for queue in markers.indices { receive(receipt.message, from: queue, at: event.at) }
-    case .sessionLost, .completed(_, .info): interrupt(at: event.at)
-    case .fault, .broker: observeCluster(event, quietFrom: quietFrom)
+  private mutating func observe(
+    _ step: HistoryRecord.Step, _ row: Int, at now: Instant, in record: HistoryRecord
+  ) {
+    switch step {
+    case .published: publish(record.messages[row], at: now)
+    case .delivered:
+      receive(record.messageID(of: Int32(row)), from: Int(record.holds[row].queue), at: now)
+    case .completed
+    where record.messages[row].isUnanswered || record.messages[row].outcome == .nacked,
+      .requested where record.requests[row].kind == .cancel,
+      .requestCompleted where record.requests[row].isIndeterminate:
+      interrupt(at: now)
+    case .timeline:
+      let entry = record.timeline[row]
+      switch entry.event.event {
+      case .sessionLost: interrupt(at: now)
+      case .fault, .broker: observeCluster(entry.event, quietFrom: entry.quietFrom)
+      default: break
+      }
     default: break
     }
-  }
-
-  func noteReturn(of slot: MessageSlot, at now: Instant) {}
-
-  func lastReturns(of slots: Set<MessageSlot>) -> [MessageSlot: Instant] { [:] }
-
-  func dating(
-    _ queue: QueueDescription, at place: Int, in messages: MessageStore, under effects: FaultEffects
-  ) -> (_ queuedAt: Instant, _ isRequeued: Bool) -> Instant? {
-    { $1 ? nil : date(confirmedAt: $0, in: queue) }
   }
 
   /// When the loss was certain, if that was before a fault that would otherwise excuse it.
@@ -70,10 +72,8 @@ struct LossDates: LossDating {
     return date < fault ? date : nil
   }
 
-  private mutating func invoke(_ invocation: Invocation, at now: Instant) {
-    if case .cancel = invocation.action { interrupt(at: now) }
-    let queue = Int(invocation.queue.rawValue)
-    guard case .publish(let message) = invocation.action, queue < markers.count else { return }
+  private mutating func publish(_ published: MessageRecord, at now: Instant) {
+    let (queue, message) = (Int(published.queue), published.message)
     retire(queue, at: now)
     if let count = markers[queue]?.messages.count, count < Self.markerSize {
       markers[queue]?.messages.append(message)

@@ -1,3 +1,4 @@
+import Environment
 package import Harness
 import Operations
 
@@ -41,10 +42,24 @@ extension Rules {
     }
   }
 
-  /// The checker that did the work of one of today's under these rules.
-  package func implementation(of checker: any Checker.Type) -> any Checker.Type {
-    version < .specification && checker == LinearizableQueueChecker.self
-      ? PolledQueueChecker.self : checker
+}
+
+extension HistoryRecord {
+  /// Tells when a message that was in a queue at an instant was definitely lost, if that was before
+  /// a failure that could explain it.
+  func lossDating(in queue: Int) -> (Instant) -> Instant? {
+    guard criteria.rules.version < .causes else {
+      return Overtakings(of: queue, in: self).departure
+    }
+    let dates = LossDates(self)
+    return { dates.date(confirmedAt: $0, in: header.queues[queue]) }
+  }
+}
+
+extension Rules {
+  /// Whether the specification covers histories with acks. `PolledQueueChecker` checks the others.
+  func usesSpecification(for header: HistoryHeader) -> Bool {
+    version >= .specification && !SystemLabel(header.system).isImported
   }
 }
 
@@ -56,9 +71,6 @@ extension FaultModels {
     if rules.version < .specification {
       (promotions, possibleDrops) = (anyFault, anyFault)
       drops = EarlierDropFaults(rules)
-    }
-    if rules.version < .causes {
-      lossDates = LossDates(queues: header.queues.count, rules: rules.version)
     }
     guard rules.version < .effects else { return }
     confirms = anyFault

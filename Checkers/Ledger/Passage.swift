@@ -1,62 +1,82 @@
 import Environment
-import Operations
+import Record
 
-/// One message on its way through the queues that it was published and dead-lettered to.
-struct Passage: Sendable {
-  /// Its state where it was published.
-  let published: MessageState
-  /// Its states in the queues that it came from as a dead letter, by hop from 1; empty if there is
-  /// no such queue.
-  let letters: [MessageState?]
+/// What consumers did with a message in one queue.
+struct MessageCopy {
+  /// `.max` if it was not delivered.
+  private(set) var firstSeenAt = Int64.max
+  private(set) var lastSeenAt = Int64.min
+  private(set) var isHeld = false
+  private(set) var isAcked = false
+  /// The first ack or discard.
+  private(set) var finish: Hold?
+  /// When it was last requeued, or lost with its session.
+  private(set) var returnedAt: Int64?
 
-  /// Whether it was received from the queue to which it was published.
-  var isSeenAtSource: Bool { published.isSeen }
-
-  /// Whether it was received at all.
-  var isSeen: Bool { lastHop != nil }
-
-  /// The last queue on its way that it was received from: 0 is where it was published.
-  var lastHop: Int? {
-    for hop in stride(from: letters.count, to: 0, by: -1) where letters[hop - 1]?.isSeen == true {
-      return hop
+  init(_ message: MessageRecord, in record: HistoryRecord) {
+    record.holds(of: message) { _, hold in
+      (firstSeenAt, lastSeenAt) = (hold.receivedAt, max(lastSeenAt, hold.receivedAt))
+      if hold.end == .held { isHeld = true }
+      if hold.isEffect { isAcked = true }
+      if hold.isAcked, hold.endPosition <= finish?.endPosition ?? .max { finish = hold }
+      guard hold.end == .requeued || hold.end == .abandoned && !hold.isOnLostSession else { return }
+      let end = hold.end == .requeued ? hold.endedAt : record.sessions[Int(hold.session)].lostAt
+      returnedAt = max(returnedAt ?? .min, end ?? .min)
     }
-    return published.isSeen ? 0 : nil
   }
 
-  /// How many unsettled deliveries of it open sessions have.
-  var holds: Int { letters.reduce(Int(published.holds)) { $0 + Int($1?.holds ?? 0) } }
+  var isSeen: Bool { firstSeenAt < .max }
+}
 
-  /// Whether some consumer acked it.
-  var isAcked: Bool { published.isAcked || letters.contains { $0?.isAcked == true } }
+/// A published message on its way through its queue and the dead-letter queues behind that.
+struct Passage {
+  let published: MessageRecord
+  /// Whether it was confirmed, however late.
+  let isConfirmed: Bool
+  /// When its publish ended; nil if it did not.
+  let endedAt: Int64?
+  /// The queues, from the one to which it was published.
+  let path: [Int]
+  /// By element of `path`; nil if it was not delivered from there.
+  let copies: [MessageCopy?]
 
-  /// When its publish ended, or else when it was invoked; nil if that is not known.
-  var endedAt: Instant? {
-    published.end == .open ? Instant(nanoseconds: published.invokedAt) : published.endedAt
+  init(_ number: Int32, confirmedLateAt late: Int64?, in record: HistoryRecord) {
+    let message = record.messages[Int(number)]
+    published = message
+    isConfirmed = message.isConfirmed || late != nil
+    endedAt = message.outcome == .pending ? nil : message.rounded(late ?? message.endedAt)
+    path = record.routes[Int(message.queue)]
+    copies = path.indices.map { hop in
+      let copy = hop == 0 ? number : record.letter(of: number, hop: hop)
+      return copy.map { MessageCopy(record.messages[Int($0)], in: record) }.flatMap {
+        $0.isSeen ? $0 : nil
+      }
+    }
   }
 
-  /// The state in the queue of a hop; nil if it was not received from there.
-  subscript(hop: Int) -> MessageState? {
-    let state = hop == 0 ? published : letters[hop - 1]
-    return state?.isSeen == true ? state : nil
-  }
+  /// The last queue on its way from which it was delivered.
+  var lastHop: Int? { copies.lastIndex { $0 != nil } }
+  var isHeld: Bool { copies.contains { $0?.isHeld == true } }
+  var isAcked: Bool { copies.contains { $0?.isAcked == true } }
 
-  /// The consumers are done with it where it was received last.
-  var isFinishedLast: Bool {
-    guard let lastHop, let state = self[lastHop] else { return false }
-    return state.flags.contains(.finished)
+  /// When the queues on its way had been confirmed empty, one after the other, after everything
+  /// that is known of it; nil if they were not.
+  func goneAt(by ledgers: [QueueLedger]) -> Int64? {
+    var bound = endedAt ?? published.invokedAt
+    for (place, copy) in zip(path, copies) {
+      let activity = max(copy?.lastSeenAt ?? .min, copy?.finish?.endedAt ?? .min)
+      guard let proof = ledgers[place].proofs.first(after: max(bound, activity)) else { return nil }
+      bound = proof - 1
+    }
+    return bound + 1
   }
 }
 
-extension MessageState {
-  /// Whether it was delivered.
-  var isSeen: Bool { flags.contains(.seen) }
-
-  /// Whether an ack of it was sent.
-  var isAcked: Bool { flags.contains(.finished) && !flags.contains(.discarded) }
-
-  /// How many proofs of emptiness of its queue say nothing about it: they came before its latest
-  /// delivery, or before its ack or discard.
-  var firstProof: Int {
-    max(isSeen ? Int(seenEpoch) : 0, flags.contains(.finished) ? Int(finishEpoch) : 0)
+extension MessageRecord {
+  /// An instant rounded up to whole microseconds after the publish, as stored results have it.
+  func rounded(_ instant: Int64) -> Int64 {
+    let (elapsed, overflow) = instant.subtractingReportingOverflow(invokedAt)
+    guard !overflow, elapsed > 0, instant < .max - 1_000 else { return max(instant, invokedAt) }
+    return instant + (1_000 - elapsed % 1_000) % 1_000
   }
 }

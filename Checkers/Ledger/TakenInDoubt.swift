@@ -1,5 +1,5 @@
 import Environment
-import Operations
+import Record
 
 /// Counts, for one queue, the operations that may have taken messages that nobody ever saw.
 ///
@@ -11,21 +11,15 @@ struct TakenInDoubt: Sendable {
   private var takes: [Int] = []
   private var drains: [Int] = []
 
-  /// Notes that an operation with this action was invoked.
-  mutating func begin(_ action: Action, epoch: Int) { change(action, epoch, by: 1) }
-
-  /// Notes that it is known what the operation took.
-  mutating func end(_ action: Action, epoch: Int) { change(action, epoch, by: -1) }
-
-  private mutating func change(_ action: Action, _ epoch: Int, by difference: Int) {
-    switch action {
-    case .take:
+  init(of queue: QueueRecord, in record: HistoryRecord, proofs: EmptinessProofs) {
+    let unanswered = queue.requests.filter {
+      [.take, .drain].contains(record.requests[Int($0)].kind)
+    }
+    for request in (unanswered + queue.possiblyAckedGets).map({ record.requests[Int($0)] }) {
+      let epoch = proofs.all.firstPlace { $0.at < request.invokedAt }
       takes.extend(through: epoch, with: 0)
-      takes[epoch] += difference
-    case .drain:
       drains.extend(through: epoch, with: 0)
-      drains[epoch] += difference
-    case .publish, .get, .consume, .cancel: break
+      if request.kind == .drain { drains[epoch] += 1 } else { takes[epoch] += 1 }
     }
   }
 

@@ -1,12 +1,13 @@
 import Environment
 package import Harness
-package import Operations
+import Operations
+package import Record
 
 /// Counts the lines of the nodes' logs that match a pattern of trouble.
 ///
 /// A line names no queue, and all queues share the brokers, so that each of them gets the same
 /// finding. Definitions are in docs/reference/guarantees.md.
-package struct LogPatterns: Checker {
+package struct LogPatterns: RecordChecker {
   /// The name on the command line.
   package static let name = "log-patterns"
   /// What it judges.
@@ -19,45 +20,25 @@ package struct LogPatterns: Checker {
   private static let maximumNameLength = 40
 
   private let index: HistoryIndex
-  private var vacuity: VacuityGuard
   private let witnessLimit: Int
   /// The lines that were written first, in the order of their times; the logs are read one after
   /// the other.
   private var earliest: [Witness] = []
   private var matched = 0
-  private var confirmed: [Int]
-  private var operations = OperationWindow<UInt16>()
+
   private var unread: [NodeID]
   private var patterns: [(name: String, lines: Int)] = []
 
-  /// A checker for one history.
-  package init(header: HistoryHeader, criteria: Criteria) {
-    index = HistoryIndex(header: header)
-    vacuity = VacuityGuard(criteria: criteria)
-    witnessLimit = criteria.witnessLimit
-    confirmed = Array(repeating: 0, count: header.queues.count)
-    unread = header.nodes
-  }
-
-  /// Takes the next event.
-  @inline(__always)
-  package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
-    vacuity.observe(event.event)
-    switch event.event {
-    case .invoked(let invocation):
-      let queue = try index.place(of: invocation.queue)
-      try operations.open(invocation.operation, UInt16(queue))
-    case .completed(let operation, let outcome):
-      let queue = try operations.close(operation)
-      if outcome.isConfirmed { confirmed[Int(queue)] += 1 }
-    case .broker(let learnt) where learnt.kind == .logged: learn(learnt, at: event.at)
-    default: break
+  package static func check(_ record: HistoryRecord, _ shared: Analyses) -> CheckerReport {
+    var checker = LogPatterns(
+      index: record.index, witnessLimit: record.criteria.witnessLimit, unread: record.header.nodes)
+    for event in record.timeline.map(\.event) {
+      if case .broker(let seen) = event.event { checker.learn(seen, at: event.at) }
     }
+    return checker.report(of: record, by: shared.vacuity)
   }
 
-  /// What was found; called once, after the last event.
-  package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
-    try index.validate()
+  private func report(of record: HistoryRecord, by vacuity: VacuityGuard) -> CheckerReport {
     let sorted = patterns.sorted { $0.name < $1.name }
     var violations = ViolationLog(limit: witnessLimit)
     for place in 0..<matched { violations.add(place < earliest.count ? earliest[place] : nil) }
@@ -65,7 +46,7 @@ package struct LogPatterns: Checker {
     for (place, queue) in index.header.queues.enumerated() {
       report.findings.append(
         vacuity.finding(
-          .cleanLogs, of: queue.id, violations, confirmed: confirmed[place],
+          .cleanLogs, of: queue.id, violations, confirmed: record.queues[place].confirmed,
           exercises: [Exercise(.readLogs, index.header.nodes.count - unread.count)],
           untested: untested, doubt: doubt))
       report.measures += sorted.map { Measure(.log($0.name), queue: queue.id, .count($0.lines)) }

@@ -1,157 +1,80 @@
 import Environment
 package import Harness
-package import Operations
+import Operations
+package import Record
 
-/// Checks that what a queue counts as unacknowledged is in somebody's hands, once nothing moves.
-///
-/// Definitions are in docs/reference/guarantees.md.
-package struct Orphans: Checker {
-  /// The name on the command line.
+/// Checks that an open session holds every message that an idle queue counts as unacked.
+/// docs/reference/guarantees.md has the definitions.
+package struct Orphans: RecordChecker {
   package static let name = "orphans"
-  /// What it judges.
   package static let guarantees: [Guarantee] = [.noOrphans]
 
-  /// How long nothing must have happened to a queue before its count is compared with the hands.
-  package static let quiet = QueueActivity.quiet
   /// How long a broker may take to notice that a connection is gone: two heartbeats, and what it
-  /// needs to give the messages back.
+  /// needs to requeue the messages.
   package static let forgetting = Duration.seconds(45)
 
-  /// How the last attempt to prove a queue empty ended.
-  private enum Attempt: Sendable {
-    case proved
-    /// `since` is when something last happened that could have changed the count.
-    case failed(at: Instant, since: Instant, UnacknowledgedCount, held: Int, doubt: String?)
-  }
-  private struct QueueState: Sendable {
-    /// How many unsettled deliveries live sessions have.
-    var held = 0
-    var givenBack = 0
-    var attempt: Attempt?
-  }
+  private let record: HistoryRecord
+  private let shared: Analyses
+  /// The ends of sessions, also after the run. Those of streams hold no message of a queue.
+  private var losses: [TimelineEntry] = []
+  private var closed: Set<Int32> = []
 
-  private var activity: QueueActivity
-  private let criteria: Criteria
-  private var vacuity: VacuityGuard
-  private var queues: [QueueState]
-  /// By number: what each session has not settled; nil for one that is lost.
-  private var sessions: [HeldTags?] = []
-  private var lastLoss: Instant?
-  /// They hold no message of a queue, however often they are lost.
-  private var streamSessions: Set<SessionID> = []
-
-  /// A checker for one history.
-  package init(header: HistoryHeader, criteria: Criteria) {
-    activity = QueueActivity(header: header)
-    self.criteria = criteria
-    vacuity = VacuityGuard(criteria: criteria)
-    queues = header.queues.map { _ in QueueState() }
-  }
-
-  /// Takes the next event.
-  @inline(__always)
-  package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
-    vacuity.observe(event.event)
-    if let arrival = try activity.observe(event) { try receive(arrival) }
-    switch event.event {
-    case .settled(let settlement): try settle(settlement)
-    case .sessionOpened(let opening):
-      let index = activity.index
-      let queue = index.client(opening.client).flatMap { try? index.place(of: $0.queue) }
-      if let queue, index.header.queues[queue].isStream { streamSessions.insert(opening.session) }
-    case .sessionLost(let session, _):
-      if streamSessions.remove(session) == nil { lastLoss = event.at }
-      try lose(session)
-    case .broker(let found): try learn(found, at: event.at)
-    default: break
+  package static func check(_ record: HistoryRecord, _ shared: Analyses) -> CheckerReport {
+    var checker = Orphans(record: record, shared: shared)
+    for entry in record.timeline {
+      guard case .sessionLost(let session, _) = entry.event.event else { continue }
+      checker.closed.insert(Int32(session.rawValue))
+      let client = record.sessions[Int(session.rawValue)].owner.flatMap {
+        record.index.client($0.client)
+      }
+      let queue = client.flatMap { try? record.index.place(of: $0.queue) }
+      if queue.map({ record.header.queues[$0].isStream }) != true { checker.losses.append(entry) }
     }
-  }
-
-  /// What was found; called once, after the last event.
-  package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
-    try activity.index.validate()
-    return CheckerReport(findings: queues.indices.map { finding(of: $0) }, measures: [])
-  }
-
-  private mutating func receive(_ arrival: QueueActivity.Arrival) throws(CheckerFailure) {
-    let place = try sessions.place(of: arrival.receipt.session, adding: HeldTags())
-    guard arrival.needsAck, sessions[place] != nil else { return }
-    sessions[place]?.append(HeldTag(tag: arrival.receipt.tag, slot: .none, queue: arrival.queue))
-    queues[arrival.queue].held += 1
-  }
-
-  private mutating func settle(_ settlement: Settlement) throws(CheckerFailure) {
-    let place = try sessions.place(of: settlement.session, adding: HeldTags())
-    while let tag = sessions[place]?.takeNext(of: settlement) {
-      release(tag, isGivenBack: !settlement.kind.isFinal)
-    }
-  }
-
-  private mutating func lose(_ session: SessionID) throws(CheckerFailure) {
-    let place = try sessions.place(of: session, adding: HeldTags())
-    while let tag = sessions[place]?.takeFirst(through: .max) { release(tag, isGivenBack: true) }
-    sessions[place] = nil
-  }
-
-  private mutating func release(_ tag: HeldTag, isGivenBack: Bool) {
-    queues[Int(tag.queue)].held -= 1
-    if isGivenBack { queues[Int(tag.queue)].givenBack += 1 }
-  }
-
-  private mutating func learn(_ event: BrokerEvent, at: Instant) throws(CheckerFailure) {
-    guard [.drained, .undrained].contains(event.kind), event.passive == nil else { return }
-    guard let queue = event.queue else {
-      throw CheckerFailure("a drained or undrained event at \(at.text) names no queue")
-    }
-    let place = try activity.index.place(of: queue)
-    queues[place].attempt =
-      event.kind == .drained
-      ? .proved
-      : .failed(
-        at: at, since: max(activity.queues[place].lastMove ?? .zero, lastLoss ?? .zero),
-        UnacknowledgedCount(event.emptiness), held: queues[place].held,
-        doubt: haste(of: place, at: at))
-  }
-
-  /// What may still be on its way, to the broker or back.
-  private func haste(of queue: Int, at: Instant) -> String? {
-    let moves: [Instant] = [
-      activity.queues[queue].lastMove ?? .zero, activity.lastSettlement ?? .zero,
-    ]
-    if moves.contains(where: { at - $0 < Self.quiet }) {
-      return "the queue was active less than \(Self.quiet.roundedText) before its messages were "
-        + "counted"
-    }
-    guard let lastLoss, at - lastLoss < Self.forgetting else { return nil }
-    return "a session was lost less than \(Self.forgetting.roundedText) before the messages were "
-      + "counted"
+    return CheckerReport(findings: record.queues.indices.map(checker.finding), measures: [])
   }
 
   private func finding(of place: Int) -> Finding {
-    let (description, queue) = (activity.index.header.queues[place], queues[place])
-    var log = ViolationLog(limit: criteria.witnessLimit)
-    var untested: String?
+    let queue = record.queues[place]
+    let holds = queue.holds.lazy.map { record.holds[Int($0)] }
+    var log = ViolationLog(limit: record.criteria.witnessLimit)
     var doubt: String?
-    switch queue.attempt {
-    case nil: untested = "unacked messages were not counted"
-    case .proved: break
-    case .failed(let at, let since, let count, let held, let haste):
-      doubt = count.shortcoming ?? haste ?? activity.lagDoubt(before: at)
-      guard doubt == nil, count.messages > held else { break }
-      let witness = Witness(
-        from: since, to: at,
-        text: WitnessText(
-          "\(description.name) had \(count.messages) unacked messages at \(at.text), but live "
-            + "sessions held only \(held); the queue had been idle since "
-            + since.text))
-      for _ in held..<count.messages { log.add(log.count == 0 ? witness : nil) }
+    let attempt = queue.drainAttempts.last { $0.event.kind != .emptied && $0.event.passive == nil }
+    if let attempt, attempt.event.kind == .undrained {
+      let count = UnacknowledgedCount(attempt.event.emptiness)
+      let lastLoss = losses.last { $0.position < attempt.position }?.event.at
+      let held = holds.count { $0.position < attempt.position && attempt.position < $0.endPosition }
+      doubt =
+        count.shortcoming ?? haste(attempt, lastLoss: lastLoss) ?? attempt.doubt(by: shared.lag)
+      if doubt == nil, count.messages > held {
+        let since = max(attempt.lastActivity, lastLoss ?? .zero, .zero)
+        let witness = Witness(
+          from: since, to: attempt.at,
+          text: "\(record.header.queues[place].name) had \(count.messages) unacked messages at "
+            + "\(attempt.at.text), but live sessions held only \(held); the queue had been idle "
+            + "since "
+            + "\(since.text)")
+        for _ in held..<count.messages { log.add(log.count == 0 ? witness : nil) }
+      }
     }
-    return vacuity.finding(
-      .noOrphans, of: description.id, log, confirmed: activity.messageCount(of: place),
-      exercises: [
-        Exercise(.deliveries, activity.queues[place].received),
-        Exercise(.deliveriesGivenBack, queue.givenBack),
-      ], untested: untested, doubt: doubt)
+    let returns = holds.count {
+      $0.end == .requeued || !$0.isAcked && !$0.isOnLostSession && closed.contains($0.session)
+    }
+    return shared.vacuity.finding(
+      .noOrphans, of: queue.id, log, confirmed: record.messageCount(of: place),
+      exercises: [Exercise(.deliveries, holds.count), Exercise(.deliveriesGivenBack, returns)],
+      untested: attempt == nil ? "unacked messages were not counted" : nil, doubt: doubt)
+  }
+
+  /// Why something may still have been on its way, to the broker or back.
+  private func haste(_ attempt: QueueRecord.DrainAttempt, lastLoss: Instant?) -> String? {
+    if !attempt.isQuiet(since: .zero) {
+      return
+        "the queue was active less than \(QueueRecord.DrainAttempt.quiet.roundedText) before its "
+        + "messages were counted"
+    }
+    guard let lastLoss, attempt.at - lastLoss < Self.forgetting else { return nil }
+    return "a session was lost less than \(Self.forgetting.roundedText) before the messages were "
+      + "counted"
   }
 }
 

@@ -11,9 +11,10 @@ struct PublisherProgress: Sendable {
   private var waitingSince: Instant?
   private var failures = 0
   private var lastFailure = Instant.zero
-  /// The publishes of the open session; kept for quorum queues only.
-  private var unanswered = UnansweredPublishes()
-  private var highestAnswered: UInt64 = 0
+  /// The unanswered publishes of the open session, in order; kept for quorum queues only.
+  private var unanswered: [(message: Int32, writtenAt: Instant)] = []
+  /// The latest of its publishes that was answered.
+  private var latestAnswered: Int32 = -1
 
   mutating func publish(at now: Instant) {
     if waitingSince == nil { waitingSince = now }
@@ -30,27 +31,17 @@ struct PublisherProgress: Sendable {
     lastFailure = now
   }
 
-  mutating func write(_ written: Written, at now: Instant) throws(CheckerFailure) {
-    var entry = UnansweredPublishes.Entry(message: nil, operation: written.operation)
-    entry.writtenAt = now
-    try unanswered.assign(written.sequence, entry)
-  }
+  mutating func write(_ message: Int32, at now: Instant) { unanswered.append((message, now)) }
 
-  mutating func receive(_ answer: ConfirmAnswer) {
-    let sequence = answer.multiple && answer.sequence == 0 ? unanswered.last : answer.sequence
-    guard sequence > 0, sequence <= unanswered.last else { return }
-    if answer.multiple {
-      _ = unanswered.answer(through: sequence)
-    } else {
-      _ = unanswered.answer(sequence)
-    }
-    highestAnswered = max(highestAnswered, sequence)
+  mutating func answer(_ message: Int32) {
+    guard let place = unanswered.firstIndex(where: { $0.message == message }) else { return }
+    unanswered.remove(at: place)
+    latestAnswered = max(latestAnswered, message)
   }
 
   /// A new session does not end the wait for a confirm.
   mutating func endSession() {
-    unanswered = UnansweredPublishes()
-    highestAnswered = 0
+    (unanswered, latestAnswered) = ([], -1)
   }
 
   /// Since when all publishes have failed, if that lasted for `deadline` after `calmSince`.
@@ -61,9 +52,8 @@ struct PublisherProgress: Sendable {
   }
 
   /// The oldest unanswered publish, if the broker answered a later one and so has read it.
-  var skipped: UnansweredPublishes.Entry? {
-    guard let oldest = unanswered.oldest, oldest.sequence < highestAnswered else { return nil }
-    return oldest.entry
+  var skipped: (message: Int32, writtenAt: Instant)? {
+    unanswered.first.flatMap { $0.message < latestAnswered ? $0 : nil }
   }
 }
 
@@ -78,7 +68,7 @@ struct ConsumerProgress: Sendable {
 
   private(set) var idle: Idleness?
   private var isSubscribed = false
-  private var tags = HeldTags()
+
   /// How many deliveries it has not settled.
   private(set) var held = 0
 
@@ -87,20 +77,12 @@ struct ConsumerProgress: Sendable {
     idle = nil
   }
 
-  mutating func receive(_ tag: UInt64) {
-    tags.append(HeldTag(tag: tag, slot: .none, queue: 0))
+  mutating func receive() {
     held += 1
     idle = nil
   }
 
-  mutating func settle(_ settlement: Settlement) {
-    let bound = settlement.tag == 0 ? UInt64.max : settlement.tag
-    if settlement.multiple {
-      while tags.takeFirst(through: bound) != nil { held -= 1 }
-    } else if tags.take(settlement.tag) != nil {
-      held -= 1
-    }
-  }
+  mutating func settle() { held -= 1 }
 
   /// A consumer that holds a message may be at its prefetch limit, so it is not idle.
   mutating func sample(isOwed: Bool, deliveries: Int, backlog: Int, at now: Instant) {

@@ -1,6 +1,7 @@
 import Environment
 package import Harness
 package import Operations
+package import Record
 
 /// Checks that clients of healthy nodes get confirms and deliveries within a deadline, after a
 /// fault and while a minority of the nodes is down.
@@ -29,50 +30,39 @@ package import Operations
 /// with the user's own memory or disk limit. So does a harness lag of a quarter of the deadline,
 /// and a client that never recovers from a stall that a later fault or low traffic kept from being
 /// judged.
-package struct ProgressChecker: Checker {
+package struct ProgressChecker: RecordChecker {
   /// The name on the command line.
   package static let name = "progress"
   /// What it judges.
   package static let guarantees: [Guarantee] = [.progress]
 
-  private let header: HistoryHeader
   private let criteria: Criteria
-  private var vacuity: VacuityGuard
-  private var monitor: ProgressMonitor?
-  private var lag = HarnessLag()
+  private let shared: Analyses
 
-  /// A checker for one history.
-  package init(header: HistoryHeader, criteria: Criteria) {
-    self.header = header
-    self.criteria = criteria
-    vacuity = VacuityGuard(criteria: criteria)
-    monitor = criteria.liveness.flatMap {
-      ProgressMonitor($0, header: header, rules: criteria.rules, alarms: criteria.alarms)
-    }
+  package static func replays(_ header: HistoryHeader, criteria: Criteria) -> Bool {
+    criteria.liveness != nil
   }
 
-  /// Takes the next event.
-  @inline(__always)
-  package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
-    vacuity.observe(event.event)
-    if case .watched(let watch) = event.event { lag.observe(watch, at: event.at) }
-    try monitor?.observe(event)
-  }
-
-  /// What was found; called once, after the last event.
-  package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
-    guard let monitor, let deadline = criteria.liveness?.progressDeadline else {
+  package static func check(_ record: HistoryRecord, _ shared: Analyses) throws(CheckerFailure)
+    -> CheckerReport
+  {
+    let (header, criteria) = (record.header, record.criteria)
+    guard let plan = criteria.liveness, var monitor = ProgressMonitor(plan, of: record) else {
       let judgement = Judgement.notExercised("the plan of the run is not known")
       return CheckerReport(
         findings: header.queues.map {
           Finding(guarantee: .progress, queue: $0.id, judgement: judgement)
         }, measures: [])
     }
+    try record.replay { step, row, now throws(CheckerFailure) in
+      try monitor.take(step, row, at: now)
+    }
     let byQueue = Dictionary(grouping: monitor.stalls, by: \.queue)
     let unrecovered = Dictionary(grouping: monitor.unrecovered, by: \.queue)
     let findings = monitor.queues.enumerated().map { place, queue in
-      finding(
-        of: queue, byQueue[place] ?? [], isPolled: monitor.condition.isPolled, deadline: deadline
+      Self(criteria: criteria, shared: shared).finding(
+        of: queue, byQueue[place] ?? [], isPolled: monitor.condition.isPolled,
+        deadline: plan.progressDeadline
       ).doubting(for: unrecovered[place]?.first?.witness).exempting(
         [
           ExemptionCount(.rejectedPublishes, count: monitor.acceptedNacks[place], hasEvidence: true)
@@ -88,7 +78,9 @@ package struct ProgressChecker: Checker {
     var doubt: String?
     for stall in stalls {
       let (from, to) = (stall.witness.from, stall.witness.to)
-      if let late = lag.doubt(from: from, to: to, unseen: deadline / 4, ignoring: deadline / 4) {
+      if let late = shared.lag.doubt(
+        from: from, to: to, unseen: deadline / 4, ignoring: deadline / 4)
+      {
         doubt = "a client made no progress, but \(late)"
       } else if let node = stall.alarmedNode {
         doubt = "a publisher got no confirm, but \(node) logged a resource alarm at the time"
@@ -106,7 +98,7 @@ package struct ProgressChecker: Checker {
         "after the last fault the load did not run for \(deadline.roundedText) in a stable "
         + "cluster in which the queue promises progress"
     }
-    return vacuity.finding(
+    return shared.vacuity.finding(
       .progress, of: queue.plan.id, log, confirmed: queue.confirmed,
       exercises: [
         Exercise(.confirmedMessages, queue.confirmed), Exercise(.deliveries, queue.deliveries),

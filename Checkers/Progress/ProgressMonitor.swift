@@ -31,14 +31,6 @@ struct ProgressMonitor: Sendable {
     /// Whether it was owed progress when the load ended.
     var wasOwedAtEnd = false
   }
-  private struct OpenOperation: Sendable {
-    enum Kind: Sendable { case publish, consume, other }
-    var kind: Kind
-    var client: Int
-    var queue: Int
-    var invokedAt: Instant
-  }
-
   /// A backlog of this many messages may raise a memory alarm.
   private static let largeBacklog = 10_000
 
@@ -51,7 +43,7 @@ struct ProgressMonitor: Sendable {
   private let rules: Rules
   private let alarms: AlarmLog
   private let origin: Int64
-  private let index: HistoryIndex
+  private let record: HistoryRecord
   private let deadline: Duration
   /// By queue: whether a nack is a proper answer, because it or a queue with the same binding
   /// rejects publishes when it is full.
@@ -66,18 +58,16 @@ struct ProgressMonitor: Sendable {
   /// By client number and by session number: the place in `clients`.
   private var clientPlaces: [Int?]
   private var sessionPlaces: [Int?] = []
-  private var operations = OperationWindow<OpenOperation>()
+
   private var phase = Phase.setup
   private var nextSample = Instant.zero
   private var sampledChange: Instant?
   private var lastConfirm = Instant.zero
 
   /// Nil if the plan does not have the queues of the header.
-  init?(_ plan: LivenessPlan, header: HistoryHeader, rules: Rules, alarms: AlarmLog) {
-    let index = HistoryIndex(header: header)
-    self.index = index
-    self.rules = rules
-    self.alarms = alarms
+  init?(_ plan: LivenessPlan, of record: HistoryRecord) {
+    let (index, header) = (record.index, record.header)
+    (self.record, rules, alarms) = (record, record.criteria.rules, record.criteria.alarms)
     origin = header.originUnixNanoseconds
     deadline = plan.progressDeadline
     let rejecting = Set(
@@ -116,38 +106,35 @@ struct ProgressMonitor: Sendable {
     }
   }
 
-  @inline(__always)
-  mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
-    let now = event.at
+  mutating func take(_ step: HistoryRecord.Step, _ row: Int32, at now: Instant)
+    throws(CheckerFailure)
+  {
     if now >= nextSample { sample(at: now) }
-    switch event.event {
-    case .invoked(let invocation): try invoke(invocation, at: now)
-    case .completed(let operation, let outcome): try complete(operation, outcome, at: now)
-    case .written(let written):
-      guard written.sequence > 0, let place = place(of: written.session),
-        queues[clients[place].queue].plan.kind == .quorum
-      else { break }
-      try clients[place].publisher.write(written, at: now)
-    case .answered(let answer): receive(answer, at: now)
-    case .delivered(let delivery):
-      let queue = try index.place(of: delivery.queue)
-      queues[queue].deliver(delivery.receipt, at: now)
-      queues[queue].lastPush = now
-      if let place = place(of: delivery.receipt.session) {
-        clients[place].consumer.receive(delivery.receipt.tag)
-        clients[place].suspicion = nil
-      }
-    case .settled(let settlement):
-      if let place = place(of: settlement.session) { clients[place].consumer.settle(settlement) }
-    case .sessionOpened(let opening): try open(opening)
-    case .sessionLost(let session, _):
-      if let place = place(of: session) { setSession(nil, of: place) }
-    default: try observeCluster(event)
+    switch step {
+    case .published, .written, .answered, .alsoAnswered, .completed:
+      try take(step, publish: row, at: now)
+    case .requested, .requestCompleted: try take(step, record.requests[Int(row)])
+    case .delivered:
+      let hold = record.holds[Int(row)]
+      queues[Int(hold.queue)].deliver(hold, at: now)
+      guard hold.isPushed else { return }
+      queues[Int(hold.queue)].lastPush = now
+      guard let place = place(of: hold.session) else { return }
+      clients[place].consumer.receive()
+      clients[place].suspicion = nil
+    case .settled:
+      let hold = record.holds[Int(row)]
+      if hold.isPushed, let place = place(of: hold.session) { clients[place].consumer.settle() }
+    case .timeline: try observeCluster(record.timeline[Int(row)].event)
+    case .requestWritten, .other: break
     }
   }
 
   private mutating func observeCluster(_ event: TimedEvent) throws(CheckerFailure) {
     switch event.event {
+    case .sessionOpened(let opening): try open(opening)
+    case .sessionLost(let session, _):
+      if let place = place(of: Int32(session.rawValue)) { setSession(nil, of: place) }
     case .phase(let next):
       sample(at: event.at)
       phase = next
@@ -157,7 +144,7 @@ struct ProgressMonitor: Sendable {
       guard let queue = found.queue, let counts = found.emptiness?.queues, !counts.isEmpty,
         counts.allSatisfy({ ($0.ready ?? 0) > 0 })
       else { break }
-      let place = try index.place(of: queue)
+      let place = try record.index.place(of: queue)
       queues[place].countReady()
       nextSample = event.at
     default: break
@@ -167,10 +154,11 @@ struct ProgressMonitor: Sendable {
 
   // MARK: - Clients
 
-  private func place(of session: SessionID) -> Int? {
-    let number = Int(session.rawValue)
-    guard number < sessionPlaces.count, let place = sessionPlaces[number] else { return nil }
-    return clients[place].session == session ? place : nil
+  /// The client whose current session it is.
+  private func place(of session: Int32) -> Int? {
+    guard sessionPlaces.indices.contains(Int(session)), let place = sessionPlaces[Int(session)]
+    else { return nil }
+    return clients[place].session == SessionID(UInt32(session)) ? place : nil
   }
 
   private func place(of client: ClientID) throws(CheckerFailure) -> Int {
@@ -195,52 +183,54 @@ struct ProgressMonitor: Sendable {
     clients[place].consumer = ConsumerProgress()
   }
 
-  private mutating func invoke(_ invocation: Invocation, at now: Instant) throws(CheckerFailure) {
-    let client = try place(of: invocation.client)
-    let queue = try index.place(of: invocation.queue)
-    var kind = OpenOperation.Kind.other
-    clients[client].queue = queue
-    if case .publish = invocation.action {
-      kind = .publish
-      clients[client].publisher.publish(at: now)
-    } else {
-      // A consumer asks for nothing while it is subscribed, except to cancel.
-      clients[client].consumer.setSubscribed(false)
+  private mutating func take(_ step: HistoryRecord.Step, _ request: RequestRecord)
+    throws(CheckerFailure)
+  {
+    let client = try place(of: ClientID(UInt32(request.client)))
+    if step == .requestCompleted {
+      guard request.kind == .consume, request.outcome == .answered else { return }
+      return clients[client].consumer.setSubscribed(true)
     }
-    if case .consume(let prefetch) = invocation.action {
-      kind = .consume
-      if prefetch == 0 { queues[queue].hasUnlimitedConsumer = true }
+    clients[client].queue = Int(request.queue)
+    // A consumer asks for nothing while it is subscribed, except to cancel.
+    clients[client].consumer.setSubscribed(false)
+    if request.kind == .consume, request.prefetch == 0 {
+      queues[Int(request.queue)].hasUnlimitedConsumer = true
     }
-    try operations.open(
-      invocation.operation, OpenOperation(kind: kind, client: client, queue: queue, invokedAt: now))
   }
 
-  private mutating func complete(
-    _ operation: OperationID, _ outcome: Outcome, at now: Instant
+  private mutating func take(
+    _ step: HistoryRecord.Step, publish number: Int32, at now: Instant
   ) throws(CheckerFailure) {
-    let open = try operations.close(operation)
-    let calmSince = condition.lastChange
-    switch (open.kind, outcome) {
-    case (.publish, .ok):
-      queues[open.queue].confirm(publishedAt: open.invokedAt, at: now, calmSince: calmSince)
-      clients[open.client].publisher.succeed()
-      clients[open.client].suspicion = nil
+    let message = record.messages[Int(number)]
+    let (client, queue) = (try place(of: message.message.client), Int(message.queue))
+    switch step {
+    case .published:
+      clients[client].queue = queue
+      clients[client].publisher.publish(at: now)
+    case .completed where message.isConfirmed:
+      queues[queue].confirm(
+        publishedAt: message.invokedAt.instant, at: now, calmSince: condition.lastChange)
+      succeed(client)
       lastConfirm = now
-    case (.publish, _): clients[open.client].publisher.fail(at: now, calmSince: calmSince)
-    case (.consume, .ok): clients[open.client].consumer.setSubscribed(true)
-    case (_, .ok(.message(let receipt))): queues[open.queue].deliver(receipt, at: now)
-    default: break
+    case .completed: clients[client].publisher.fail(at: now, calmSince: condition.lastChange)
+    case _ where place(of: message.session) == nil: break
+    case .written:
+      guard message.flags.contains(.numbered), queues[queue].plan.kind == .quorum else { return }
+      clients[client].publisher.write(number, at: now)
+    default:
+      // A confirm that comes after its publish timed out is progress too.
+      clients[client].publisher.answer(number)
+      let isAck = message.flags.contains(.acked)
+      guard step == .answered, isAck || expectsNacks[queue] else { return }
+      succeed(client)
+      if isAck { lastConfirm = now } else { acceptedNacks[queue] += 1 }
     }
   }
 
-  /// A confirm that comes after its publish timed out is progress too.
-  private mutating func receive(_ answer: ConfirmAnswer, at now: Instant) {
-    guard let place = place(of: answer.session) else { return }
-    clients[place].publisher.receive(answer)
-    guard answer.positive || expectsNacks[clients[place].queue] else { return }
-    clients[place].publisher.succeed()
-    clients[place].suspicion = nil
-    if answer.positive { lastConfirm = now } else { acceptedNacks[clients[place].queue] += 1 }
+  private mutating func succeed(_ client: Int) {
+    clients[client].publisher.succeed()
+    clients[client].suspicion = nil
   }
 
   // MARK: - Samples
@@ -291,7 +281,7 @@ struct ProgressMonitor: Sendable {
     // The active consumer may be working, or be on a node that cannot be reached.
     let mayWait =
       queue.deliversToOneConsumer
-      && (queue.isHeld || queue.reachableNodes.count < index.header.nodes.count)
+      && (queue.isHeld || queue.reachableNodes.count < record.header.nodes.count)
     clients[place].consumer.sample(
       isOwed: isReachable && !mayWait, deliveries: queue.offers, backlog: queue.backlog, at: now)
     if phase == .load, rules.findsStalledClients {
@@ -340,7 +330,7 @@ struct ProgressMonitor: Sendable {
         .unansweredPublish, client,
         "got answers to later publishes, but none to that of \(entry.writtenAt.text)",
         from: max(entry.writtenAt, calmSince), to: now)
-      found.witness.operations = [entry.operation]
+      found.witness.operations = [OperationID(record.messages[Int(entry.message)].operation)]
       return found
     }
     guard let idle = client.consumer.idle,

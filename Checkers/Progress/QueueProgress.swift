@@ -58,9 +58,9 @@ struct QueueProgress: Sendable {
     if undelivered == Self.fewestUndelivered { undeliveredSince = now }
   }
 
-  mutating func deliver(_ receipt: Receipt, at now: Instant) {
+  mutating func deliver(_ hold: Hold, at now: Instant) {
     deliveries += 1
-    if !receipt.redelivered { firstDeliveries += 1 }
+    if !hold.isFlagged { firstDeliveries += 1 }
     lastDelivery = now
     restartClock()
   }

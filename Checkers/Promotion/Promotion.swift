@@ -1,13 +1,14 @@
 import Environment
 package import Harness
-package import Operations
+import Operations
+package import Record
 
 /// Checks that a mirrored queue that has lost its leader is led by the oldest mirror that is left.
 ///
 /// Definitions are in docs/reference/guarantees.md.
 ///
 /// If a partition or a policy change outdated the list of mirrors, another choice gives unknown.
-package struct Promotion: Checker {
+package struct Promotion: RecordChecker {
   /// The name on the command line.
   package static let name = "promotion"
   /// What it judges.
@@ -30,7 +31,7 @@ package struct Promotion: Checker {
     }
   }
   private struct QueueState: Sendable {
-    var confirmed = 0
+
     /// The last one of each node that leads the queue, in the order of their times.
     var rosters: [Roster] = []
     var isListed = false
@@ -40,46 +41,27 @@ package struct Promotion: Checker {
   }
 
   private let index: HistoryIndex
-  private var vacuity: VacuityGuard
   private var faults: FaultView
   private var queues: [QueueState]
-  private var operations = OperationWindow<UInt16>()
 
-  /// A checker for one history.
-  package init(header: HistoryHeader, criteria: Criteria) {
-    index = HistoryIndex(header: header)
-    vacuity = VacuityGuard(criteria: criteria)
-    faults = FaultModels(header: header, criteria: criteria).promotions
-    queues = header.queues.map { _ in
-      QueueState(violations: ViolationLog(limit: criteria.witnessLimit))
+  package static func check(_ record: HistoryRecord, _ shared: Analyses) throws(CheckerFailure)
+    -> CheckerReport
+  {
+    var checker = Promotion(
+      index: record.index, faults: shared.models.promotions,
+      queues: record.queues.map { _ in .init(violations: .init(limit: record.criteria.witnessLimit))
+      })
+    for event in record.timeline.map(\.event) {
+      checker.faults.observe(event)
+      if case .fault(let fault) = event.event { checker.learn(fault, at: event.at) }
+      if case .broker(let seen) = event.event { try checker.learn(seen, at: event.at) }
     }
-  }
-
-  /// Takes the next event.
-  @inline(__always)
-  package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
-    vacuity.observe(event.event)
-    faults.observe(event)
-    switch event.event {
-    case .invoked(let invocation):
-      let queue = try index.place(of: invocation.queue)
-      try operations.open(invocation.operation, UInt16(queue))
-    case .completed(let operation, let outcome):
-      let queue = try operations.close(operation)
-      if outcome.isConfirmed { queues[Int(queue)].confirmed += 1 }
-    case .fault(let fault): learn(fault, at: event.at)
-    case .broker(let found): try learn(found, at: event.at)
-    default: break
-    }
-  }
-
-  /// What was found; called once, after the last event.
-  package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
-    try index.validate()
-    let findings = zip(index.header.queues, queues).compactMap { description, queue -> Finding? in
-      guard Guarantee.oldestPromoted.applies(to: description) else { return nil }
-      return vacuity.finding(
-        .oldestPromoted, of: description.id, queue.violations, confirmed: queue.confirmed,
+    let findings = zip(record.queues.indices, checker.queues).compactMap {
+      place, queue -> Finding? in
+      guard Guarantee.oldestPromoted.applies(to: record.header.queues[place]) else { return nil }
+      return shared.vacuity.finding(
+        .oldestPromoted, of: record.queues[place].id, queue.violations,
+        confirmed: record.queues[place].confirmed,
         exercises: [Exercise(.promotions, queue.promotions)],
         untested: queue.isListed ? nil : "the queue's mirrors were not listed", doubt: queue.doubt)
     }

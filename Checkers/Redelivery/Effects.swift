@@ -24,22 +24,22 @@ struct Effects: Sendable {
   /// The proofs of emptiness that nothing contradicts, in order.
   private let proofs: [Int64]
 
-  init(_ queue: QueueDeliveries, in log: DeliveryLog, witnessLimit: Int) {
+  init(_ queue: QueueRecord, in record: HistoryRecord, witnessLimit: Int) {
     repeated = ViolationLog(limit: witnessLimit)
     missing = ViolationLog(limit: witnessLimit)
-    proofs = log.standingProofs(of: queue)
-    for number in queue.messages { count(log.messages[Int(number)], queue, log) }
+    proofs = record.standingProofs(of: queue)
+    for number in queue.messages { count(record.messages[Int(number)], queue, record) }
   }
 
   private mutating func count(
-    _ message: MessageRecord, _ queue: QueueDeliveries, _ log: DeliveryLog
+    _ message: MessageRecord, _ queue: QueueRecord, _ record: HistoryRecord
   ) {
     var acked = 0
     var firstAck = Int64.max
     var isSpent = false
     var isHeld = false
     var latest = message.confirmedAt
-    log.deliveries(of: message) { _, delivery in
+    record.holds(of: message) { _, delivery in
       if delivery.isEffect {
         acked += 1
         firstAck = min(firstAck, delivery.endedAt)
@@ -54,62 +54,63 @@ struct Effects: Sendable {
     if acked > 0, let proof = proofs.last, proof > firstAck { settled += 1 }
     if acked > 1 {
       ackedAgain += 1
-      findRepeats(message, firstAck: firstAck, log)
+      findRepeats(message, firstAck: firstAck, record)
     }
     guard acked == 0, !isSpent, message.isConfirmed else { return }
-    guard !isHeld, queue.takesInDoubt == 0, let proof = proofs.last, proof > latest else {
+    guard !isHeld, !queue.mayBeTakenUnseen, let proof = proofs.last, proof > latest else {
       pending += 1
       return
     }
-    missing.add(missing.hasRoom ? log.witness(message, goneAt: proof) : nil)
+    missing.add(missing.hasRoom ? record.witness(message, goneAt: proof) : nil)
   }
 
   private mutating func findRepeats(
-    _ message: MessageRecord, firstAck: Int64, _ log: DeliveryLog
+    _ message: MessageRecord, firstAck: Int64, _ record: HistoryRecord
   ) {
     guard let settled = proofs.first(where: { $0 > firstAck }) else { return }
-    log.deliveries(of: message) { _, delivery in
+    record.holds(of: message) { _, delivery in
       guard delivery.isEffect, delivery.receivedAt > settled else { return }
       // Nothing was unacknowledged at the proof; so what a session that lives on got without having
       // acked it was sent later.
       let isSurelyLater =
-        log.sent(delivery) > settled
-        || delivery.end != .taken && log.aliveUntil(delivery.session) > delivery.receivedAt
+        record.sent(delivery) > settled
+        || delivery.end != .taken && record.aliveUntil(delivery.session) > delivery.receivedAt
       guard isSurelyLater else { return }
       repeated.add(
         repeated.hasRoom
-          ? log.witness(message, delivery, firstAck: firstAck, settled: settled) : nil)
+          ? record.witness(message, delivery, firstAck: firstAck, settled: settled) : nil)
     }
   }
 }
 
-extension DeliveryLog {
+extension HistoryRecord {
   /// The proofs of emptiness of a queue without those that were wrong: a message was in it all the
   /// time that had been confirmed before, with which no consumer was done, and that came later.
-  fileprivate func standingProofs(of queue: QueueDeliveries) -> [Int64] {
-    var isRefuted = Array(repeating: false, count: queue.proofs.count)
+  fileprivate func standingProofs(of queue: QueueRecord) -> [Int64] {
+    let proofs = queue.proofs
+    var isRefuted = Array(repeating: false, count: proofs.count)
     for number in queue.messages {
       let message = messages[Int(number)]
       guard message.isConfirmed else { continue }
-      let first = queue.proofs.firstPlace { $0 <= message.confirmedAt }
-      if first == queue.proofs.count { continue }
+      let first = proofs.firstPlace { $0 <= message.confirmedAt }
+      if first == proofs.count { continue }
       var doneAt = Int64.max
-      deliveries(of: message) { _, delivery in
+      holds(of: message) { _, delivery in
         let isDone = delivery.isEffect || delivery.end == .discarded
         if isDone { doneAt = min(doneAt, delivery.endedAt) }
       }
-      deliveries(of: message) { _, delivery in
+      holds(of: message) { _, delivery in
         let livedOn =
-          delivery.end != .taken && queue.takesInDoubt == 0
+          delivery.end != .taken && !queue.mayBeTakenUnseen
           && aliveUntil(delivery.session) > delivery.receivedAt
-        for place in first..<queue.proofs.count {
-          let proof = queue.proofs[place]
+        for place in first..<proofs.count {
+          let proof = proofs[place]
           guard proof < min(doneAt, delivery.receivedAt) else { return }
           if livedOn || sent(delivery) > proof { isRefuted[place] = true }
         }
       }
     }
-    return zip(queue.proofs, isRefuted).filter { !$0.1 }.map(\.0)
+    return zip(proofs, isRefuted).filter { !$0.1 }.map(\.0)
   }
 
   fileprivate func witness(_ message: MessageRecord, goneAt proof: Int64) -> Witness {
@@ -122,7 +123,7 @@ extension DeliveryLog {
   }
 
   fileprivate func witness(
-    _ message: MessageRecord, _ delivery: DeliveryRecord, firstAck: Int64, settled: Int64
+    _ message: MessageRecord, _ delivery: Hold, firstAck: Int64, settled: Int64
   ) -> Witness {
     Witness(
       message: message.message, operations: [OperationID(message.operation)],

@@ -8,7 +8,7 @@ struct EmptyAnswers: Sendable {
   private(set) var violations: ViolationLog
 
   init(
-    _ queue: QueueDeliveries, _ spans: ReadySpans, _ hidden: HiddenHolds, in log: DeliveryLog,
+    _ queue: QueueRecord, _ spans: ReadySpans, _ hidden: HiddenHolds, in record: HistoryRecord,
     witnessLimit: Int
   ) {
     violations = ViolationLog(limit: witnessLimit)
@@ -16,20 +16,17 @@ struct EmptyAnswers: Sendable {
     let all = spans.initial + spans.returned
     var sweep = EmptySweep(
       from: all.map(\.from).sorted(), to: all.map(\.to).sorted(), hidden: hidden,
-      starts: queue.empties.map(\.invokedAt).sorted())
+      starts: queue.empties.map { record.requests[Int($0)].invokedAt }.sorted())
     // Per empty reply: the messages that its channel had requeued before the get.
-    let passedByAnswer = Dictionary(grouping: spans.passedOver) { Int($0.back.foundEmpty) }
-    let order = queue.empties.indices.sorted {
-      (queue.empties[$0].endedAt, $0) < (queue.empties[$1].endedAt, $1)
-    }
-    for place in order {
-      let empty = queue.empties[place]
+    let passedByAnswer = Dictionary(grouping: spans.passedOver, by: \.back.request)
+    for place in queue.empties {
+      let empty = record.requests[Int(place)]
       if let own = passedByAnswer[place], own.count > hidden.most(at: empty.endedAt) {
-        violations.add(violations.hasRoom ? log.witness(empty, passingOver: own[0]) : nil)
+        violations.add(violations.hasRoom ? record.witness(empty, passingOver: own[0]) : nil)
         continue
       }
       if !sweep.mayBeEmpty(from: empty.invokedAt, to: empty.endedAt) {
-        violations.add(violations.hasRoom ? log.witness(empty, all) : nil)
+        violations.add(violations.hasRoom ? record.witness(empty, all) : nil)
       }
     }
   }
@@ -77,12 +74,12 @@ private struct EmptySweep {
   }
 }
 
-extension DeliveryLog {
+extension HistoryRecord {
   fileprivate func witness(
-    _ empty: QueueDeliveries.Empty, passingOver passed: ReadySpans.PassedOver
+    _ empty: RequestRecord, passingOver passed: ReadySpans.PassedOver
   ) -> Witness {
     let message = messages[Int(passed.message)]
-    let back = deliveries[Int(passed.back.delivery)]
+    let back = holds[Int(passed.back.hold)]
     return Witness(
       message: message.message,
       operations: [OperationID(empty.operation), OperationID(message.operation)],
@@ -93,7 +90,7 @@ extension DeliveryLog {
         + "\(text(passed.to))")
   }
 
-  fileprivate func witness(_ empty: QueueDeliveries.Empty, _ spans: [ReadySpan]) -> Witness {
+  fileprivate func witness(_ empty: RequestRecord, _ spans: [ReadySpan]) -> Witness {
     let present = spans.filter { $0.from < empty.endedAt && $0.to > empty.invokedAt }
     let longest = present.max {
       min($0.to, empty.endedAt) - max($0.from, empty.invokedAt)

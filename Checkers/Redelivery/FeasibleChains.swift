@@ -16,48 +16,48 @@ struct FeasibleChains: Sendable {
   /// Messages that were redelivered within a calm period.
   private(set) var judged = 0
 
-  init(_ queue: QueueDeliveries, in log: DeliveryLog, witnessLimit: Int) {
+  init(_ period: CalmPeriod, in record: HistoryRecord, witnessLimit: Int) {
     violations = ViolationLog(limit: witnessLimit)
-    add(queue, in: log)
+    add(period, in: record)
   }
 
   /// Judges the messages of another calm period.
-  mutating func add(_ queue: QueueDeliveries, in log: DeliveryLog) {
+  mutating func add(_ period: CalmPeriod, in record: HistoryRecord) {
     var chain = MessageChain()
-    for number in queue.messages {
-      let message = log.messages[Int(number)]
-      guard message.last >= 0, log.deliveries[Int(message.last)].previous >= 0 else { continue }
+    for number in period.messages {
+      let message = record.messages[Int(number)]
+      guard message.last >= 0, record.holds[Int(message.last)].previous >= 0 else { continue }
       chain.removeAll()
       var count = 0
-      log.deliveries(of: message) { number, delivery in
-        chain.add(Self.hold(number, delivery, in: log))
-        if delivery.receivedAt < log.calmUntil { count += 1 }
+      record.holds(of: message) { number, delivery in
+        chain.add(Self.hold(number, delivery, of: period, in: record))
+        if delivery.receivedAt < period.end { count += 1 }
       }
       if count > 1 { judged += 1 }
       chain.forEachCollision { hold, other in
-        violations.add(violations.hasRoom ? log.witness(message, hold, other) : nil)
+        violations.add(violations.hasRoom ? record.witness(message, hold, other) : nil)
       }
     }
   }
 
   private static func hold(
-    _ number: Int32, _ delivery: DeliveryRecord, in log: DeliveryLog
+    _ number: Int32, _ delivery: Hold, of period: CalmPeriod, in record: HistoryRecord
   ) -> MessageHold {
-    let aliveUntil = log.aliveUntil(delivery.session)
+    let aliveUntil = record.aliveUntil(delivery.session)
     let returned = delivery.end == .taken ? delivery.receivedAt : delivery.endedAt
     return MessageHold(
-      delivery: number, session: delivery.session, sent: log.sent(delivery),
-      received: delivery.receivedAt, returned: min(returned, aliveUntil, log.calmUntil),
-      settled: min(returned, log.calmUntil),
+      delivery: number, session: delivery.session, sent: record.sent(delivery),
+      received: delivery.receivedAt, returned: min(returned, aliveUntil, period.end),
+      settled: min(returned, period.end),
       isAlive: aliveUntil > delivery.receivedAt)
   }
 }
 
-extension DeliveryLog {
+extension HistoryRecord {
   fileprivate func witness(
     _ message: MessageRecord, _ hold: MessageHold, _ other: MessageHold
   ) -> Witness {
-    let end = deliveries[Int(other.delivery)].endedAt
+    let end = holds[Int(other.delivery)].endedAt
     let until = end == .max ? "never requeued it" : "held it until at least \(text(end))"
     let sent =
       hold.isSolid || hold.session == other.session

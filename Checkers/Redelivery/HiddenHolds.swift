@@ -13,13 +13,13 @@ struct HiddenHolds: Sendable {
   /// How many are possible from then on; `.max` for any number.
   let most: [Int]
 
-  init(of queue: QueueDeliveries, in log: DeliveryLog) {
+  init(of period: CalmPeriod, in record: HistoryRecord) {
     var steps: [(since: Int64, most: Int)] = []
-    for hidden in queue.hidden where hidden.most > 0 {
+    for hidden in period.hidden where hidden.most > 0 {
       var since = hidden.since
-      if hidden.session >= 0, log.aliveUntil(hidden.session) == .max {
-        if log.calmUntil == .max { continue }
-        since = max(since, log.calmUntil)
+      if hidden.session >= 0, record.aliveUntil(hidden.session) == .max {
+        if period.end == .max { continue }
+        since = max(since, period.end)
       }
       steps.append((since, hidden.most))
     }

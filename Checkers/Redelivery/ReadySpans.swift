@@ -1,4 +1,4 @@
-/// When a message was surely ready in its queue: strictly between two instants, in nanoseconds.
+/// When a message was surely ready in its period: strictly between two instants, in nanoseconds.
 struct ReadySpan: Sendable {
   /// The number of the message.
   var message: Int32
@@ -24,35 +24,37 @@ struct ReadySpans: Sendable {
 
   /// A message that was back in the queue when its channel was answered something else.
   struct PassedOver: Sendable {
-    var back: QueueDeliveries.Return
+    var back: QueueRecord.Requeue
     var message: Int32
     /// Nobody can have been sent it before.
     var to: Int64
   }
 
-  init(of queue: QueueDeliveries, in log: DeliveryLog) {
-    for number in queue.messages {
-      let message = log.messages[Int(number)]
+  init(of period: CalmPeriod, in record: HistoryRecord) {
+    for number in period.messages {
+      let message = record.messages[Int(number)]
       guard message.isConfirmed, message.last >= 0 else { continue }
-      let first = log.firstSent(message)
+      var first = Int64.max
+      record.holds(of: message) { first = min(first, record.sent($1)) }
       if message.confirmedAt < first {
         initial.append(ReadySpan(message: number, from: message.confirmedAt, to: first))
       }
     }
-    for done in queue.returns where done.doneAt < log.calmUntil {
-      let back = log.deliveries[Int(done.delivery)]
+    for done in period.requeues {
+      let (back, doneAt) = (
+        record.holds[Int(done.hold)], record.requests[Int(done.request)].endedAt
+      )
+      guard doneAt < period.end else { continue }
       var next = Int64.max
-      log.deliveries(of: log.messages[Int(back.message)]) { number, delivery in
-        if number != done.delivery, delivery.receivedAt >= back.endedAt {
-          next = min(next, log.sent(delivery))
+      record.holds(of: record.messages[Int(back.message)]) { number, delivery in
+        if number != done.hold, delivery.receivedAt >= back.endedAt {
+          next = min(next, record.sent(delivery))
         }
       }
       if next < .max { cameAgain += 1 }
-      if next < .max, done.doneAt < next {
-        if done.brought >= 0 || done.foundEmpty >= 0 {
-          passedOver.append(PassedOver(back: done, message: back.message, to: next))
-        }
-        returned.append(ReadySpan(message: back.message, from: done.doneAt, to: next))
+      if next < .max, doneAt < next {
+        passedOver.append(PassedOver(back: done, message: back.message, to: next))
+        returned.append(ReadySpan(message: back.message, from: doneAt, to: next))
       }
     }
   }

@@ -1,12 +1,11 @@
 import Environment
 package import Harness
-package import Operations
+import Operations
 
 /// Judges what happened to messages that were given back, lost with a session or asked for in vain.
 ///
-/// Definitions are in docs/reference/guarantees.md. It keeps about 40 bytes a message and 48 a
-/// delivery, and judges them at the end in O(n log n).
-package struct Redelivery: Checker {
+/// Definitions are in docs/reference/guarantees.md. It takes O(n log n).
+package struct Redelivery: RecordChecker {
   /// The name on the command line.
   package static let name = "redelivery"
   /// What it judges.
@@ -14,68 +13,46 @@ package struct Redelivery: Checker {
     .feasibleChains, .emptyWhileReady, .exactlyOnceEffect, .requeuePosition,
   ]
 
-  private let criteria: Criteria
-  private var vacuity: VacuityGuard
-  private(set) var log: DeliveryLog
-  private var drops: PossibleDrops
-  private var faults: FaultEffectTracker
+  private let record: HistoryRecord
+  private let shared: Analyses
+  private var criteria: Criteria { record.criteria }
 
-  /// A checker for one history of queues that put back what is given back as the criteria say, or
-  /// as their kinds declare.
-  package init(header: HistoryHeader, criteria: Criteria) {
-    self.criteria = criteria
-    vacuity = VacuityGuard(criteria: criteria)
-    log = DeliveryLog(header: header, rules: criteria.rules)
-    drops = PossibleDrops(header: header, criteria: criteria)
-    faults = FaultEffectTracker(header: header, plan: criteria.liveness)
-  }
-
-  /// Takes the next event.
-  @inline(__always)
-  package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
-    vacuity.observe(event.event)
-    drops.observe(event)
-    faults.observe(event)
-    try log.observe(event)
-  }
-
-  /// What was found; called once, after the last event.
-  package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
-    try log.finish()
+  package static func check(_ record: HistoryRecord, _ shared: Analyses) -> CheckerReport {
     var report = CheckerReport(findings: [], measures: [])
-    let effects = criteria.rules.judgesAfterDisturbances ? faults.effects : nil
-    for place in log.queues.indices { conclude(place, under: effects, into: &report) }
+    let checker = Redelivery(record: record, shared: shared)
+    for place in record.queues.indices { checker.conclude(place, into: &report) }
     return report
   }
 
-  private func conclude(
-    _ place: Int, under effects: FaultEffects?, into report: inout CheckerReport
-  ) {
-    let (queue, description) = (log.queues[place], log.index.header.queues[place])
-    let letters = log.index.lettersReason(description)
-    let later = effects.map {
-      log.laterCalmPeriods(
-        of: queue, between: $0.only(.disturbances, in: EffectScope(consumersOf: description)))
+  private func conclude(_ place: Int, into report: inout CheckerReport) {
+    let description = record.header.queues[place]
+    let letters = record.index.lettersReason(description)
+    let first = CalmPeriod(first: record.queues[place], in: record)
+    var periods: [CalmPeriod] = []
+    var mostlyDisturbed: String?
+    if criteria.rules.judgesAfterDisturbances {
+      let disturbances = shared.effects.only(
+        .disturbances, in: EffectScope(consumersOf: description))
+      let later = first.later(between: disturbances, in: record)
+      periods = later.periods
+      mostlyDisturbed = untestedReason(of: first, judgedLater: later.deliveries)
     }
-    let periods = later?.periods ?? []
-    let mostlyDisturbed = later.flatMap { untestedReason(of: queue, judgedLater: $0.deliveries) }
-    var chains = FeasibleChains(queue, in: log, witnessLimit: criteria.witnessLimit)
-    for period in periods { chains.add(period.queue, in: period.log) }
+    var chains = FeasibleChains(first, in: record, witnessLimit: criteria.witnessLimit)
+    for period in periods { chains.add(period, in: record) }
     report.findings.append(
       finding(
         .feasibleChains, of: place, chains.violations,
         exercises: [Exercise(.repeats, chains.judged)],
-        untested: chains.judged > 0
-          ? mostlyDisturbed : "no message was redelivered \(calmTime)"))
-    let spans = ReadySpans(of: queue, in: log)
-    let hidden = HiddenHolds(of: queue, in: log)
+        untested: chains.judged > 0 ? mostlyDisturbed : "no message was redelivered \(calmTime)"))
+
+    let spans = ReadySpans(of: first, in: record)
+    let hidden = HiddenHolds(of: first, in: record)
     judgeEmpties(place, spans, hidden, letters: letters, into: &report)
     judgeEffects(place, letters: letters, into: &report)
-    var position = requeuePosition(of: place, CalmPeriod(queue: queue, log: log), spans, hidden)
+    var position = requeuePosition(of: place, first, spans, hidden)
     for period in periods {
-      let spans = ReadySpans(of: period.queue, in: period.log)
-      let hidden = HiddenHolds(of: period.queue, in: period.log)
-      position.add(requeuePosition(of: place, period, spans, hidden))
+      let spans = ReadySpans(of: period, in: record)
+      position.add(requeuePosition(of: place, period, spans, HiddenHolds(of: period, in: record)))
     }
     judge(position, of: place, letters: letters, mostlyDisturbed: mostlyDisturbed, into: &report)
   }
@@ -84,8 +61,8 @@ package struct Redelivery: Checker {
     _ place: Int, _ spans: ReadySpans, _ hidden: HiddenHolds, letters: String?,
     into report: inout CheckerReport
   ) {
-    let queue = log.queues[place]
-    let judged = queue.empties.count { hidden.most(at: $0.invokedAt) < .max }
+    let queue = record.queues[place]
+    let judged = queue.empties.count { hidden.most(at: record.requests[Int($0)].invokedAt) < .max }
     let ready = spans.initial.count + spans.returned.count
     var untested = letters
     if untested == nil, queue.empties.isEmpty { untested = "no dequeue found the queue empty" }
@@ -96,11 +73,12 @@ package struct Redelivery: Checker {
     var empties =
       letters != nil
       ? ViolationLog(limit: 0)
-      : EmptyAnswers(queue, spans, hidden, in: log, witnessLimit: criteria.witnessLimit).violations
+      : EmptyAnswers(queue, spans, hidden, in: record, witnessLimit: criteria.witnessLimit)
+        .violations
     // A mirror that takes over may still have a message that the old leader had dropped.
-    let description = log.index.header.queues[place]
-    if empties.count > 0, description.kind != .quorum, log.disturbedFrom != .max,
-      let reason = drops.reason(for: description.id)
+    let description = record.header.queues[place]
+    if empties.count > 0, description.kind != .quorum, record.disturbance.from != .max,
+      let reason = shared.drops.reason(for: description.id)
     {
       (empties, untested) = (ViolationLog(limit: 0), reason)
     }
@@ -113,11 +91,11 @@ package struct Redelivery: Checker {
   }
 
   private func judgeEffects(_ place: Int, letters: String?, into report: inout CheckerReport) {
-    let queue = log.queues[place]
-    let effects = Effects(queue, in: log, witnessLimit: criteria.witnessLimit)
+    let queue = record.queues[place]
+    let effects = Effects(queue, in: record, witnessLimit: criteria.witnessLimit)
     var violations = effects.repeated
     let dropped =
-      effects.missing.count > 0 ? drops.reason(for: log.index.header.queues[place].id) : nil
+      effects.missing.count > 0 ? shared.drops.reason(for: record.header.queues[place].id) : nil
     if dropped == nil { violations.add(effects.missing) }
     if letters != nil { violations = ViolationLog(limit: 0) }
     var doubt: String?
@@ -147,7 +125,7 @@ package struct Redelivery: Checker {
     of place: Int, _ period: CalmPeriod, _ spans: ReadySpans, _ hidden: HiddenHolds
   ) -> RequeuePosition {
     RequeuePosition(
-      period.queue, spans, hidden, in: period.log, policy: policy(of: place),
+      period, spans, hidden, in: record, policy: policy(of: place),
       witnessLimit: criteria.witnessLimit)
   }
 
@@ -185,14 +163,14 @@ package struct Redelivery: Checker {
   }
 
   /// For the guarantees that are judged only in calm periods.
-  private func untestedReason(of queue: QueueDeliveries, judgedLater: Int) -> String? {
-    guard log.disturbedFrom != .max else { return nil }
+  private func untestedReason(of queue: CalmPeriod, judgedLater: Int) -> String? {
+    guard record.disturbance.from != .max else { return nil }
     var total = 0
     var early = 0
     for number in queue.messages {
-      log.deliveries(of: log.messages[Int(number)]) { _, delivery in
+      record.holds(of: record.messages[Int(number)]) { _, delivery in
         total += 1
-        if delivery.receivedAt < log.disturbedFrom { early += 1 }
+        if delivery.receivedAt < record.disturbance.from { early += 1 }
       }
     }
     return criteria.untestedReason(
@@ -201,7 +179,7 @@ package struct Redelivery: Checker {
   }
 
   private func policy(of place: Int) -> RequeuePolicy {
-    let header = log.index.header
+    let header = record.header
     let isUnlimited = criteria.unlimitedQueues.contains(header.queues[place].id)
     if isUnlimited, criteria.requeuePolicy == nil { return .back }
     return criteria.requeuePolicy
@@ -214,13 +192,13 @@ package struct Redelivery: Checker {
     _ guarantee: Guarantee, of place: Int, _ violations: ViolationLog, exercises: [Exercise],
     untested: String?, doubt: String? = nil
   ) -> Finding {
-    vacuity.finding(
-      guarantee, of: log.index.header.queues[place].id, violations,
-      confirmed: log.queues[place].confirmed, exercises: exercises, untested: untested,
+    shared.vacuity.finding(
+      guarantee, of: record.header.queues[place].id, violations,
+      confirmed: record.queues[place].confirmed, exercises: exercises, untested: untested,
       doubt: doubt)
   }
 
   private func measure(_ name: MeasureName, of place: Int, _ count: Int) -> Measure {
-    Measure(name, queue: log.index.header.queues[place].id, .count(count))
+    Measure(name, queue: record.header.queues[place].id, .count(count))
   }
 }

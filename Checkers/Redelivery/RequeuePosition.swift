@@ -20,23 +20,23 @@ struct RequeuePosition: Sendable {
   private let policy: RequeuePolicy
 
   init(
-    _ queue: QueueDeliveries, _ spans: ReadySpans, _ hidden: HiddenHolds, in log: DeliveryLog,
+    _ period: CalmPeriod, _ spans: ReadySpans, _ hidden: HiddenHolds, in record: HistoryRecord,
     policy: RequeuePolicy, witnessLimit: Int
   ) {
     self.policy = policy
     violations = ViolationLog(limit: witnessLimit)
     judgedReturns = spans.cameAgain
-    var overtakers = self.overtakers(of: queue, hidden, log)
+    var overtakers = self.overtakers(of: period, hidden, record)
     Overtaking(spans.initial).count(&overtakers) { $0.before }
-    countPassedOver(spans.passedOver, &overtakers, log)
+    countPassedOver(spans.passedOver, &overtakers, record)
     switch policy {
     case .original:
-      ReturnedOvertaking(spans.returned) { log.messages[Int($0.message)].confirmedAt }
+      ReturnedOvertaking(spans.returned) { record.messages[Int($0.message)].confirmedAt }
         .mark(&overtakers)
     case .front, .back: Overtaking(spans.returned).count(&overtakers) { $0.beforeReturned }
     }
     overtakers.removeAll { $0.overtaken <= $0.hidden }
-    report(overtakers, spans, log)
+    report(overtakers, spans, record)
   }
 
   /// Adds the result of a later calm period.
@@ -50,23 +50,24 @@ struct RequeuePosition: Sendable {
   }
 
   private mutating func overtakers(
-    of queue: QueueDeliveries, _ hidden: HiddenHolds, _ log: DeliveryLog
+    of period: CalmPeriod, _ hidden: HiddenHolds, _ record: HistoryRecord
   ) -> [Overtaker] {
     var overtakers: [Overtaker] = []
-    overtakers.reserveCapacity(queue.messages.count)
-    for number in queue.messages {
-      let message = log.messages[Int(number)]
-      log.deliveries(of: message) { number, delivery in
-        if delivery.receivedAt >= log.calmUntil { return }
+    overtakers.reserveCapacity(period.messages.count)
+    for number in period.messages {
+      let message = record.messages[Int(number)]
+      record.holds(of: message) { number, delivery in
+        if delivery.receivedAt >= period.end { return }
         if delivery.end == .requeued { returned += 1 }
         let received = delivery.receivedAt
         let hiddenThen = hidden.most(at: received)
-        if let place = self.place(of: delivery, number, of: message, hidden: hiddenThen, log) {
+        if let place = self.place(of: delivery, number, of: message, hidden: hiddenThen, record) {
           if hiddenThen < .max { placed += 1 }
           if policy == .back, delivery.isFlagged { judgedReturns += 1 }
           overtakers.append(
             Overtaker(
-              delivery: number, sent: log.sent(delivery), received: received, before: place.before,
+              delivery: number, sent: record.sent(delivery), received: received,
+              before: place.before,
               beforeReturned: place.returned, hidden: hiddenThen))
         }
       }
@@ -77,21 +78,25 @@ struct RequeuePosition: Sendable {
   /// Counts for each delivery the messages before it that its own channel had given back before it
   /// asked: they were back when the delivery was chosen.
   private func countPassedOver(
-    _ all: [ReadySpans.PassedOver], _ overtakers: inout [Overtaker], _ log: DeliveryLog
+    _ all: [ReadySpans.PassedOver], _ overtakers: inout [Overtaker], _ record: HistoryRecord
   ) {
     // Behind everything is behind what is there, too.
     if policy == .back { return }
+    func brought(_ passed: ReadySpans.PassedOver) -> Int32 {
+      record.requests[Int(passed.back.request)].hold
+    }
     var passed = all.filter { passed in
-      guard passed.back.brought >= 0 else { return false }
-      let delivery = log.deliveries[Int(passed.back.brought)]
+      guard brought(passed) >= 0 else { return false }
+      let delivery = record.holds[Int(brought(passed))]
+      guard delivery.message >= 0 else { return false }
       guard passed.to > delivery.receivedAt else { return false }
       return policy == .front
-        || log.messages[Int(passed.message)].confirmedAt
-          < log.messages[Int(delivery.message)].invokedAt
+        || record.messages[Int(passed.message)].confirmedAt
+          < record.messages[Int(delivery.message)].invokedAt
     }
     if passed.isEmpty { return }
-    passed.sort { $0.back.brought < $1.back.brought }
-    let deliveries = passed.map { Int64($0.back.brought) }
+    passed.sort { brought($0) < brought($1) }
+    let deliveries = passed.map { Int64(brought($0)) }
     for place in overtakers.indices {
       let first = lowerBound(deliveries, Int64(overtakers[place].delivery))
       let end = lowerBound(deliveries, Int64(overtakers[place].delivery) + 1)
@@ -104,23 +109,23 @@ struct RequeuePosition: Sendable {
   /// Before which entries, and before which returns, a delivery's message was at the latest; nil if
   /// nobody can tell.
   private func place(
-    of delivery: DeliveryRecord, _ number: Int32, of message: MessageRecord, hidden: Int,
-    _ log: DeliveryLog
+    of delivery: Hold, _ number: Int32, of message: MessageRecord, hidden: Int,
+    _ record: HistoryRecord
   ) -> (before: Int64, returned: Int64)? {
     let published = message.invokedAt
     switch policy {
     case .original: return (published, published)
-    case .front: return delivery.isFlagged ? nil : (published, log.sent(delivery))
+    case .front: return delivery.isFlagged ? nil : (published, record.sent(delivery))
     case .back:
       if !delivery.isFlagged { return (published, published) }
       // What somebody got unseen comes back with the session, and that goes to the front.
       if hidden > 0 { return nil }
-      let sent = log.sent(delivery)
+      let sent = record.sent(delivery)
       var back = Int64.min
       var isLost = false
-      log.deliveries(of: message) { other, earlier in
-        if other != number, log.aliveUntil(earlier.session) < .max { isLost = true }
-        let ended = min(earlier.endedAt, log.aliveUntil(earlier.session))
+      record.holds(of: message) { other, earlier in
+        if other != number, record.aliveUntil(earlier.session) < .max { isLost = true }
+        let ended = min(earlier.endedAt, record.aliveUntil(earlier.session))
         // What was received before this one was sent had been given back by then.
         if other != number, earlier.receivedAt < sent, earlier.receivedAt < ended, ended < .max {
           back = max(back, ended)
@@ -131,14 +136,14 @@ struct RequeuePosition: Sendable {
   }
 
   private mutating func report(
-    _ overtakers: [Overtaker], _ spans: ReadySpans, _ log: DeliveryLog
+    _ overtakers: [Overtaker], _ spans: ReadySpans, _ record: HistoryRecord
   ) {
     let sorted = overtakers.sorted { $0.received < $1.received }
     for overtaker in sorted {
       most = max(most, overtaker.overtaken)
       if overtaker.passedOver != nil { overtaken += 1 }
       violations.add(
-        violations.hasRoom ? log.witness(overtaker, spans, policy) : nil)
+        violations.hasRoom ? record.witness(overtaker, spans, policy) : nil)
     }
     countOvertaken(sorted, spans.initial) { $0.before }
     if policy != .original { countOvertaken(sorted, spans.returned) { $0.beforeReturned } }
@@ -171,11 +176,11 @@ extension Overtaker {
   }
 }
 
-extension DeliveryLog {
+extension HistoryRecord {
   fileprivate func witness(
     _ overtaker: Overtaker, _ spans: ReadySpans, _ policy: RequeuePolicy
   ) -> Witness {
-    let delivery = deliveries[Int(overtaker.delivery)]
+    let delivery = holds[Int(overtaker.delivery)]
     let message = messages[Int(delivery.message)]
     var other = spans.initial.first {
       overtaker.overtakes($0, isReturned: false, policy)
@@ -197,7 +202,7 @@ extension DeliveryLog {
         + "\(self.text(other.from)) to \(self.text(other.to))"
     } else if let passed = overtaker.passedOver {
       overtaken = messages[Int(passed.message)]
-      let back = deliveries[Int(passed.back.delivery)]
+      let back = holds[Int(passed.back.hold)]
       text +=
         "\(messages[Int(passed.message)].message), which was ahead of it: the same channel had "
         + "requeued it at \(self.text(back.endedAt)), and it was not sent until after "

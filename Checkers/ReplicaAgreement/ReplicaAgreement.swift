@@ -1,138 +1,104 @@
 import Environment
 package import Harness
-package import Operations
+import Operations
+package import Record
 
 /// Checks that all replicas of a queue hold the same number of messages once nothing moves.
 ///
 /// A history says that in the proof of emptiness, or in the counts that stood in its way.
 /// Definitions are in docs/reference/guarantees.md.
-package struct ReplicaAgreement: Checker {
+package struct ReplicaAgreement: RecordChecker {
   /// The name on the command line.
   package static let name = "replica-agreement"
   /// What it judges.
   package static let guarantees: [Guarantee] = [.replicasAgree]
 
-  /// How long nothing must have happened to a queue before its replicas are compared.
-  package static let quiet = QueueActivity.quiet
+  private static let quiet = QueueRecord.DrainAttempt.quiet
 
-  private enum Attempt: Sendable {
-    case proved(ReplicaCounts)
-    case failed(at: Instant, isQuiet: Bool, counts: ReplicaCounts, lackingSince: Instant?)
-  }
-  private struct QueueState: Sendable {
-    var attempt: Attempt?
-    /// Since when a replica has been known to lack messages.
-    var lackingSince: Instant?
-  }
-
-  private var activity: QueueActivity
-  private let criteria: Criteria
-  private var vacuity: VacuityGuard
-  private var queues: [QueueState]
+  private let record: HistoryRecord
+  private let shared: Analyses
   /// When a node came back, or the cluster, which may bring replicas that have yet to catch up.
-  private var lastReturn: Instant?
+  private var returns: [TimelineEntry] = []
+  /// By queue: when its replicas began or ceased to lack messages.
+  private var syncs: [QueueID?: [(entry: TimelineEntry, isLacking: Bool)]] = [:]
 
-  /// A checker for one history.
-  package init(header: HistoryHeader, criteria: Criteria) {
-    activity = QueueActivity(header: header)
-    self.criteria = criteria
-    vacuity = VacuityGuard(criteria: criteria)
-    queues = header.queues.map { _ in QueueState() }
-  }
-
-  /// Takes the next event.
-  @inline(__always)
-  package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
-    vacuity.observe(event.event)
-    _ = try activity.observe(event)
-    if case .broker(let found) = event.event { try learn(found, at: event.at) }
-  }
-
-  /// What was found; called once, after the last event.
-  package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
-    try activity.index.validate()
-    return CheckerReport(findings: queues.indices.map { finding(of: $0) }, measures: [])
-  }
-
-  private mutating func learn(_ event: BrokerEvent, at: Instant) throws(CheckerFailure) {
-    switch event.kind {
-    case .drained, .undrained, .unsynchronised, .synchronised: break
-    case .nodeUp, .healed, .leader, .bootRetried: return lastReturn = at
-    default: return
-    }
-    guard let queue = event.queue else {
-      throw CheckerFailure("an event about the replicas of a queue names no queue")
-    }
-    let place = try activity.index.place(of: queue)
-    switch event.kind {
-    // The protocol alone says nothing of replicas.
-    case .drained:
-      // Nor does the management API.
-      let lacksReplicas = event.emptiness.map { $0.replicas.isEmpty && !$0.queues.isEmpty } == true
-      if event.passive == nil, !lacksReplicas {
-        queues[place].attempt = .proved(ReplicaCounts(event.emptiness))
+  package static func check(_ record: HistoryRecord, _ shared: Analyses) -> CheckerReport {
+    var checker = ReplicaAgreement(record: record, shared: shared)
+    for entry in record.timeline {
+      guard case .broker(let seen) = entry.event.event else { continue }
+      if [.nodeUp, .healed, .leader, .bootRetried].contains(seen.kind) {
+        checker.returns.append(entry)
       }
-    case .undrained:
-      queues[place].attempt = .failed(
-        at: at, isQuiet: isQuiet(place, at: at), counts: ReplicaCounts(event.emptiness),
-        lackingSince: queues[place].lackingSince)
-    case .unsynchronised: queues[place].lackingSince = queues[place].lackingSince ?? at
-    default: queues[place].lackingSince = nil
+      guard seen.kind == .unsynchronised || seen.kind == .synchronised else { continue }
+      checker.syncs[seen.queue, default: []].append((entry, seen.kind == .unsynchronised))
     }
+    return CheckerReport(findings: record.queues.indices.map(checker.finding), measures: [])
   }
 
-  private func isQuiet(_ queue: Int, at: Instant) -> Bool {
-    [activity.queues[queue].lastMove, activity.lastSettlement, lastReturn].allSatisfy { last in
-      last.map { at - $0 >= Self.quiet } ?? true
-    }
+  /// Neither the protocol alone nor the management API says anything of replicas.
+  private func countsReplicas(_ attempt: QueueRecord.DrainAttempt) -> Bool {
+    let seen = attempt.event
+    let lacksReplicas = seen.emptiness.map { $0.replicas.isEmpty && !$0.queues.isEmpty } == true
+    return seen.kind == .undrained || seen.kind == .drained && seen.passive == nil && !lacksReplicas
+  }
+
+  private func lackingSince(_ queue: QueueID, before attempt: QueueRecord.DrainAttempt) -> Instant?
+  {
+    (syncs[queue] ?? []).filter { $0.entry.position < attempt.position }.reversed()
+      .prefix(while: \.isLacking).last?.entry.event.at
   }
 
   private func finding(of place: Int) -> Finding {
-    let (description, queue) = (activity.index.header.queues[place], queues[place])
-    var log = ViolationLog(limit: criteria.witnessLimit)
+    let (description, queue) = (record.header.queues[place], record.queues[place])
+    var log = ViolationLog(limit: record.criteria.witnessLimit)
     var untested: String?
     var doubt: String?
     var exercises: [Exercise] = []
-    switch queue.attempt {
+    let attempt = queue.drainAttempts.last(where: countsReplicas)
+    let counts = ReplicaCounts(attempt?.event.emptiness)
+    switch attempt {
     case nil: untested = "the replicas' messages were not counted"
-    case .proved(let counts):
+    case let attempt? where attempt.event.kind == .drained:
       exercises = [
         Exercise(.proofsOfEmptiness, 1), Exercise(.countedReplicas, counts.replicas.count),
       ]
       if counts.isWhole, counts.replicas.count == 1 { untested = "the queue had one replica" }
-    case .failed(let at, let isQuiet, let counts, let lackingSince):
+    case let attempt?:
       exercises = [
         Exercise(.drainAttempts, 1), Exercise(.countedReplicas, counts.replicas.count),
       ]
-      doubt = self.doubt(counts, isQuiet: isQuiet, at: at)
+      doubt = self.doubt(counts, attempt)
       guard doubt == nil else { break }
-      if let witness = witness(description, counts, lackingSince, at) {
+      if let witness = witness(
+        description, counts, lackingSince(queue.id, before: attempt), attempt.at)
+      {
         log.add(witness)
       } else if counts.replicas.count == 1 {
         untested = "the queue had one replica"
-      } else if activity.index.header.format < 2 {
+      } else if record.header.format < 2 {
         doubt = "empty replicas were not recorded"
       }
     }
     if description.kind == .plain { untested = "a classic queue has one replica" }
-    if untested == nil, activity.queues[place].confirmed + activity.queues[place].received == 0 {
+    if untested == nil, queue.confirmed + queue.holds.count == 0 {
       untested = "no message was ever in the queue"
     }
-    return vacuity.finding(
+    return shared.vacuity.finding(
       .replicasAgree, of: description.id,
       description.kind == .plain ? ViolationLog(limit: 0) : log,
-      confirmed: activity.messageCount(of: place), exercises: exercises, untested: untested,
+      confirmed: record.messageCount(of: place), exercises: exercises, untested: untested,
       doubt: doubt)
   }
 
-  private func doubt(_ counts: ReplicaCounts, isQuiet: Bool, at: Instant) -> String? {
+  private func doubt(_ counts: ReplicaCounts, _ attempt: QueueRecord.DrainAttempt) -> String? {
     if let shortcoming = counts.shortcoming { return shortcoming }
-    if !isQuiet {
+    let lastReturn = returns.last { $0.position < attempt.position }?.event.at
+    if !attempt.isQuiet(since: lastReturn ?? .always) {
       return "the queue was active less than \(Self.quiet.roundedText) before the replicas were "
         + "counted"
     }
     if !counts.areSteady { return "a replica's message count changed between polls" }
-    return activity.lagDoubt(before: at)
+    return attempt.doubt(by: shared.lag)
   }
 
   private func witness(

@@ -27,7 +27,7 @@ struct RaftEvent: Sendable {
   }
 
   /// A request for a vote or a pre-vote.
-  struct Request: Sendable {
+  struct RequestRecord: Sendable {
     let candidate: String
     let term: Int
     let last: Position
@@ -65,10 +65,10 @@ struct RaftEvent: Sendable {
     details = fields[10].split(separator: UInt8(ascii: ",")).map(\.text)
   }
 
-  var request: Request? {
+  var request: RequestRecord? {
     let numbers = details.dropFirst().compactMap { Int($0) }
     guard kind == .preVoteRequest || kind == .voteRequest, numbers.count == 3 else { return nil }
-    return Request(
+    return RequestRecord(
       candidate: details[0], term: numbers[0], last: Position(index: numbers[1], term: numbers[2]))
   }
 

@@ -1,37 +1,28 @@
 import Environment
 package import Harness
-package import Operations
+import Operations
+package import Record
 
 /// Checks that the replicas of a quorum queue keep Raft's rules and reach the same states.
 ///
 /// It reads the traces in `Criteria`, and has no findings without them.
-package struct StateMachineSafety: Checker {
+package struct StateMachineSafety: RecordChecker {
   package static let name = "replica-traces"
   package static let guarantees: [Guarantee] = [.stateMachineSafety]
 
   private let header: HistoryHeader
   private let criteria: Criteria
-  private var vacuity: VacuityGuard
-  private var faults: FaultEffectTracker
+  private let vacuity: VacuityGuard
+  private let faults: FaultEffectTracker
 
-  package init(header: HistoryHeader, criteria: Criteria) {
-    self.header = header
-    self.criteria = criteria
-    vacuity = VacuityGuard(criteria: criteria)
-    faults = FaultEffectTracker(header: header, plan: criteria.liveness)
+  package static func check(_ record: HistoryRecord, _ shared: Analyses) -> CheckerReport {
+    Self(
+      header: record.header, criteria: record.criteria, vacuity: shared.vacuity,
+      faults: record.faults
+    ).conclude()
   }
 
-  package mutating func observe(_ event: TimedEvent) {
-    vacuity.observe(event.event)
-    faults.observe(event)
-  }
-
-  package mutating func observe(_ events: Span<TimedEvent>) {
-    if criteria.traces == nil { return }
-    for place in events.indices { observe(events[place]) }
-  }
-
-  package mutating func conclude() -> CheckerReport {
+  private func conclude() -> CheckerReport {
     var report = CheckerReport(findings: [], measures: [])
     guard let applied = criteria.traces.map(AppliedEntries.init) else { return report }
     for queue in header.queues where Guarantee.stateMachineSafety.applies(to: queue) {

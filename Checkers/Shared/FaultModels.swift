@@ -42,7 +42,7 @@ struct FaultModels {
   var promotions: FaultView
   var possibleDrops: FaultView
   var drops: any DropFaults = EffectDropFaults()
-  var lossDates: any LossDating = Overtakings()
+
   var metadata: any MetadataHazards
   var stability: any StabilityModel
 

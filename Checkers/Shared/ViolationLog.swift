@@ -5,7 +5,7 @@ public import Harness
 public struct ViolationLog: Sendable {
   /// The number of violations, including those without a witness.
   public private(set) var count = 0
-  private(set) var witnesses: [Witness] = []
+  var witnesses: [Witness] = []
   private let limit: Int
 
   /// An empty log that keeps at most `limit` witnesses, usually `Criteria.witnessLimit`.
@@ -42,6 +42,12 @@ public struct ViolationLog: Sendable {
   mutating func add(_ other: ViolationLog) {
     count += other.count
     witnesses.append(contentsOf: other.witnesses.prefix(max(0, limit - witnesses.count)))
+  }
+
+  static func + (first: ViolationLog, second: ViolationLog) -> ViolationLog {
+    var log = first
+    log.add(second)
+    return log
   }
 }
 

@@ -1,20 +1,20 @@
 import Environment
 package import Harness
 package import Operations
+package import Record
 
 /// Checks that a queue with a single active consumer delivers to one consumer at a time.
 ///
 /// AMQP 0-9-1 does not tell a consumer whether it is active, and the previous consumer may still
 /// receive and hold what was sent to it before a handover. So the only evidence is deliveries that
 /// alternate between two consumers, each sent after the previous one arrived. The checker takes
-/// linear time, and keeps an entry for each message of such a queue. See
-/// docs/reference/guarantees.md.
+/// linear time. See docs/reference/guarantees.md.
 ///
 /// The count of switches restarts whenever a consumer subscribes, a fault begins or a failure is
 /// observed. Fewer than 3 are allowed until a node fault, because a consumer of higher priority
 /// displaces the active one, which may return. Fewer than 12 within 5 s are allowed otherwise,
 /// because an unreachable consumer is replaced and may return, and not every failure is observed.
-package struct SingleActive: Checker {
+package struct SingleActive: RecordChecker {
   /// The name on the command line.
   package static let name = "single-active"
   /// What it judges.
@@ -28,14 +28,8 @@ package struct SingleActive: Checker {
   /// not every such failure is observed. Failure detection cannot cause this rate of handovers.
   private static let disturbedLimit = Alternations.Limit(switches: 12, window: .seconds(5))
 
-  private struct OpenOperation: Sendable {
-    var queue: Int
-    var action: Action
-    var invokedAt: Instant
-    var session: SessionID?
-  }
   private struct Session: Sendable {
-    var owner: SessionOpening?
+
     var sending = EarliestSending()
     /// The queue to which it is subscribed.
     var queue: Int?
@@ -49,7 +43,7 @@ package struct SingleActive: Checker {
     var quietFrom = Instant.always
     var isQuiet = true
     var alternations = Alternations()
-    var confirmed = 0
+
     var subscribers = 0
     var unansweredConsumes = 0
     /// Deliveries while at least two consumers were subscribed.
@@ -58,49 +52,37 @@ package struct SingleActive: Checker {
 
   private static let causes = Exemption.consumerFailover.causes
 
-  private let index: HistoryIndex
-  private let isNeeded: Bool
-  private let witnessLimit: Int
-  private var vacuity: VacuityGuard
-  private let rules: Rules
+  private let record: HistoryRecord
   private var disturbance: BrokerDisturbance
   private var faults: FaultView
   private var queues: [QueueState]
-  private var sessions: [SessionID: Session] = [:]
-  private var operations = OperationWindow<OpenOperation>()
-  private var publishes: [MessageID: (operation: OperationID, at: Instant)] = [:]
+  private var sessions: [Session]
 
-  /// A checker for one history.
-  package init(header: HistoryHeader, criteria: Criteria) {
-    index = HistoryIndex(header: header)
-    isNeeded = !criteria.singleActiveQueues.isEmpty
-    rules = criteria.rules
-    witnessLimit = criteria.witnessLimit
-    disturbance = BrokerDisturbance(rules: rules, ignoresClientFaults: rules.clientFaultsSpareNodes)
-    faults = FaultModels(header: header, criteria: criteria).singleActive
-    vacuity = VacuityGuard(criteria: criteria)
+  package static func replays(_ header: HistoryHeader, criteria: Criteria) -> Bool {
+    !criteria.singleActiveQueues.isEmpty
+  }
+
+  package static func check(_ record: HistoryRecord, _ shared: Analyses) -> CheckerReport {
+    let (criteria, rules) = (record.criteria, record.criteria.rules)
     let log = ViolationLog(limit: criteria.witnessLimit)
-    queues = header.queues.map { queue in
-      QueueState(
-        isSingleActive: criteria.singleActiveQueues.contains(queue.id),
-        disturbed: log)
-    }
+    var checker = SingleActive(
+      record: record,
+      disturbance: BrokerDisturbance(
+        rules: rules, ignoresClientFaults: rules.clientFaultsSpareNodes),
+      faults: shared.models.singleActive,
+      queues: record.queues.map {
+        QueueState(isSingleActive: criteria.singleActiveQueues.contains($0.id), disturbed: log)
+      }, sessions: record.sessions.map { _ in Session() })
+    if replays(record.header, criteria: criteria) { record.replay { checker.take($0, $1, at: $2) } }
+    return CheckerReport(
+      findings: record.queues.indices.map { checker.finding(of: $0, by: shared.vacuity) },
+      measures: [])
   }
 
-  /// Takes the next event.
-  @inline(__always)
-  package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
-    if isNeeded { try take(event) }
-  }
-
-  /// What was found; called once, after the last event.
-  package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
-    try index.validate()
-    let findings = zip(index.header.queues, queues).map { finding(of: $0, $1) }
-    return CheckerReport(findings: findings, measures: [])
-  }
-
-  private func finding(of description: QueueDescription, _ queue: QueueState) -> Finding {
+  private func finding(of place: Int, by vacuity: VacuityGuard) -> Finding {
+    let (description, queue, rules) = (
+      record.header.queues[place], queues[place], record.criteria.rules
+    )
     let id = description.id
     let exercises = [Exercise(.deliveries, queue.contested)]
     guard queue.isSingleActive else {
@@ -109,7 +91,7 @@ package struct SingleActive: Checker {
         judgement: .notExercised("the queue was not declared with a single active consumer"),
         exercises: exercises)
     }
-    var calm = ViolationLog(limit: witnessLimit)
+    var calm = ViolationLog(limit: record.criteria.witnessLimit)
     let failures = faults.effects.only(Self.causes, in: EffectScope(consumersOf: description))
     for suspect in queue.suspects where !failures.occur(from: suspect.from, to: suspect.to) {
       calm.add(suspect)
@@ -117,104 +99,76 @@ package struct SingleActive: Checker {
     var (log, rest) =
       rules.judgesAfterDisturbances ? (queue.disturbed, calm) : (calm, queue.disturbed)
     log.add(rest)
-    let letters = index.receivesDeadLetters(id) ? queue.contested : 0
+    let letters = record.index.receivesDeadLetters(id) ? queue.contested : 0
     return vacuity.finding(
-      .singleActive, of: id, log, confirmed: queue.confirmed + letters, exercises: exercises,
+      .singleActive, of: id, log, confirmed: record.queues[place].confirmed + letters,
+      exercises: exercises,
       untested: queue.contested > 0 ? nil : "nothing was delivered while another consumer waited"
     ).exempting(
       [ExemptionCount(.consumerFailover, count: queue.alternations.tolerated, hasEvidence: true)],
       under: rules)
   }
 
-  private mutating func take(_ event: TimedEvent) throws(CheckerFailure) {
-    vacuity.observe(event.event)
+  private mutating func take(_ step: HistoryRecord.Step, _ row: Int32, at now: Instant) {
+    switch step {
+    case .timeline: observe(record.timeline[Int(row)].event)
+    case .requested, .requestWritten, .requestCompleted: take(step, record.requests[Int(row)])
+    case .delivered where record.holds[Int(row)].isPushed: receive(row, at: now)
+    case .settled:
+      let hold = record.holds[Int(row)]
+      if hold.flags.contains(.settledInBulk) { sessions[Int(hold.session)].sending.forgetRoom() }
+      sessions[Int(hold.session)].sending.free(at: now.nanoseconds)
+    default: break
+    }
+  }
+
+  private mutating func observe(_ event: TimedEvent) {
     let recounts = disturbance.recounts
     if disturbance.observe(event) || disturbance.recounts != recounts {
       for place in queues.indices { queues[place].alternations.reset() }
     }
-    if faults.observe(event) {
-      let failures = faults.effects.only(Self.causes)
-      for (place, queue) in index.header.queues.enumerated() where queues[place].isSingleActive {
-        let own = failures.incidents.lazy.filter(EffectScope(consumersOf: queue).includes)
-        queues[place].quietFrom = own.map(\.settled).max() ?? .always
-      }
-    }
-    switch event.event {
-    case .invoked(let invocation): try invoke(invocation, at: event.at)
-    case .written(let written): write(written)
-    case .completed(let operation, let outcome): try complete(operation, outcome)
-    case .delivered(let delivery): try receive(delivery, at: event.at)
-    case .settled(let settlement):
-      if settlement.multiple { sessions[settlement.session]?.sending.forgetRoom() }
-      sessions[settlement.session]?.sending.free(at: event.at.nanoseconds)
-    case .sessionOpened(let opening): sessions[opening.session] = Session(owner: opening)
-    case .sessionLost(let session, _):
-      unsubscribe(session)
-      sessions[session]?.sending.lose()
-    default: break
+    if case .sessionLost(let session, _) = event.event { unsubscribe(Int(session.rawValue)) }
+    guard faults.observe(event) else { return }
+    let failures = faults.effects.only(Self.causes)
+    for (place, queue) in record.header.queues.enumerated() where queues[place].isSingleActive {
+      let own = failures.incidents.lazy.filter(EffectScope(consumersOf: queue).includes)
+      queues[place].quietFrom = own.map(\.settled).max() ?? .always
     }
   }
 
-  private mutating func invoke(_ invocation: Invocation, at: Instant) throws(CheckerFailure) {
-    let queue = try index.place(of: invocation.queue)
-    try operations.open(
-      invocation.operation, OpenOperation(queue: queue, action: invocation.action, invokedAt: at))
-    switch invocation.action {
-    case .publish(let message) where queues[queue].isSingleActive && publishes[message] == nil:
-      publishes[message] = (invocation.operation, at)
-    case .consume:
-      queues[queue].unansweredConsumes += 1
+  private mutating func take(_ step: HistoryRecord.Step, _ request: RequestRecord) {
+    let (queue, session) = (Int(request.queue), Int(request.session))
+    switch (step, request.kind) {
+    case (.requestWritten, .consume):
+      sessions[session].sending.consume(
+        prefetch: request.prefetch, invokedAt: request.invokedAt, recounts: disturbance.recounts)
+    case (.requestWritten, .cancel): unsubscribe(session)
+    case (.requestWritten, _): sessions[session].sending.forgetRoom()
+    case (_, .consume):
+      queues[queue].unansweredConsumes += step == .requested ? 1 : -1
       queues[queue].alternations.reset()
+      guard step == .requestCompleted, request.outcome == .answered, session >= 0 else { return }
+      unsubscribe(session)
+      sessions[session].queue = queue
+      queues[queue].subscribers += 1
     default: break
     }
   }
 
-  private mutating func write(_ written: Written) {
-    guard var open = operations[written.operation] else {
-      // An operation that was written after its deadline may have started a consumer.
-      if written.sequence == 0 { sessions[written.session]?.sending.consumeUnseen() }
-      return
+  private mutating func unsubscribe(_ session: Int) {
+    if let queue = sessions[session].queue.take() { queues[queue].subscribers -= 1 }
+  }
+
+  private mutating func receive(_ number: Int32, at: Instant) {
+    let (hold, message) = (record.holds[Int(number)], record.messageID(of: number))
+    let (queue, session) = (Int(hold.queue), Int(hold.session))
+    let publish = record.number(of: message).map { record.messages[Int($0)] }
+      .flatMap { queues[Int($0.queue)].isSingleActive ? $0 : nil }
+    if hold.position > record.sessions[session].lateRequest.position {
+      sessions[session].sending.consumeUnseen()
     }
-    switch open.action {
-    case .consume(let prefetch):
-      open.session = written.session
-      operations.update(written.operation, open)
-      let recounts = disturbance.recounts
-      sessions[written.session, default: Session()].sending.consume(
-        prefetch: prefetch, invokedAt: open.invokedAt.nanoseconds, recounts: recounts)
-    case .cancel: unsubscribe(written.session)
-    case .get, .take, .drain: sessions[written.session]?.sending.forgetRoom()
-    case .publish: break
-    }
-  }
-
-  private mutating func complete(
-    _ operation: OperationID, _ outcome: Outcome
-  ) throws(CheckerFailure) {
-    let open = try operations.close(operation)
-    if outcome.isConfirmed { queues[open.queue].confirmed += 1 }
-    guard case .consume = open.action else { return }
-    queues[open.queue].unansweredConsumes -= 1
-    queues[open.queue].alternations.reset()
-    guard case .ok = outcome, let session = open.session else { return }
-    unsubscribe(session)
-    sessions[session]?.queue = open.queue
-    queues[open.queue].subscribers += 1
-  }
-
-  private mutating func unsubscribe(_ session: SessionID) {
-    guard let queue = sessions[session]?.queue else { return }
-    sessions[session]?.queue = nil
-    queues[queue].subscribers -= 1
-  }
-
-  private mutating func receive(_ delivery: Delivery, at: Instant) throws(CheckerFailure) {
-    let queue = try index.place(of: delivery.queue)
-    let receipt = delivery.receipt
-    let publish = publishes[receipt.message]
-    let recounts = disturbance.recounts
-    _ = sessions[receipt.session, default: Session()].sending.push(
-      publishedAt: publish?.at.nanoseconds ?? .min, recounts: recounts)
+    _ = sessions[session].sending.push(
+      publishedAt: publish?.invokedAt ?? .min, recounts: disturbance.recounts)
     guard queues[queue].isSingleActive else { return }
     if queues[queue].subscribers > 1 { queues[queue].contested += 1 }
     let isUndisturbed = queues[queue].quietFrom < at
@@ -224,10 +178,10 @@ package struct SingleActive: Checker {
     }
     // A consumer whose consume-ok is still on its way may already have displaced another.
     if isUndisturbed, queues[queue].unansweredConsumes > 0 { return }
-    let sentAfter = sessions[receipt.session]?.sending.counted ?? .min
     let step = Alternations.Step(
-      session: receipt.session, message: receipt.message, publish: publish?.operation,
-      sentAfter: Instant(nanoseconds: sentAfter), receivedAt: at)
+      session: SessionID(UInt32(session)), message: message,
+      publish: publish.map { OperationID($0.operation) },
+      sentAfter: sessions[session].sending.counted.instant, receivedAt: at)
     let limit = isUndisturbed ? Self.undisturbedLimit : Self.disturbedLimit
     for steps in queues[queue].alternations.add(step, limit: limit) {
       let witness = self.witness(of: steps, queue: queue)
@@ -241,9 +195,9 @@ package struct SingleActive: Checker {
 
   private func witness(of steps: [Alternations.Step], queue: Int) -> Witness {
     let (first, second, last) = (steps[0], steps[1], steps[steps.count - 1])
-    let one: WitnessText = "\(first.session, of: sessions[first.session]?.owner)"
-    let other: WitnessText = "\(second.session, of: sessions[second.session]?.owner)"
-    let name = index.header.queues[queue].name
+    let one = record.name(ofSession: Int32(first.session.rawValue))
+    let other = record.name(ofSession: Int32(second.session.rawValue))
+    let name = record.header.queues[queue].name
     let switches = steps.count - 1
     let span = "from \(first.receivedAt.text) to \(last.receivedAt.text)"
     return Witness(

@@ -34,16 +34,16 @@ struct Consumer {
   /// In the order of their arrival.
   var deliveries: [Int32] = []
   /// Its consumes and cancels, or its gets without an answer.
-  var requests: [QueueDeliveries.Request] = []
+  var requests: [RequestRecord] = []
   /// The indexes of the empty answers that it got.
   var empties: [Int32] = []
 
   var hasNoLimit: Bool {
-    isPushed && (requests.isEmpty || requests.contains { $0.action == .consume(prefetch: 0) })
+    isPushed && (requests.isEmpty || requests.contains { $0.kind == .consume && $0.prefetch == 0 })
   }
 }
 
-/// The consumers of every queue of a log.
+/// The consumers of every queue of a record.
 struct ConsumerIndex {
   private struct Key: Hashable {
     var queue: Int
@@ -55,24 +55,25 @@ struct ConsumerIndex {
   private(set) var consumers: [[Consumer]]
   private var places: [Key: Int] = [:]
 
-  init(_ log: DeliveryLog) {
-    consumers = log.queues.map { _ in [] }
-    var latest = [(key: Key, place: Int)?](repeating: nil, count: log.sessions.count)
-    for (number, delivery) in log.deliveries.enumerated() {
-      let queue = Int(log.messages[Int(delivery.message)].queue)
+  init(_ record: HistoryRecord) {
+    consumers = record.queues.map { _ in [] }
+    var latest = [(key: Key, place: Int)?](repeating: nil, count: record.sessions.count)
+    for (number, delivery) in record.holds.enumerated() {
+      guard delivery.message >= 0 else { continue }
+      let queue = Int(delivery.queue)
       let key = Key(queue: queue, session: delivery.session, isPushed: delivery.isPushed)
       var found = latest[Int(key.session)] ?? (key, add(key))
       if found.key != key { found = (key, add(key)) }
       latest[Int(key.session)] = found
       consumers[queue][found.place].deliveries.append(Int32(number))
     }
-    for (queue, recorded) in log.queues.enumerated() {
-      for request in recorded.requests {
-        let isPushed = ![.get, .take, .drain].contains(request.action)
+    for (queue, recorded) in record.queues.enumerated() {
+      for request in recorded.requests.map({ record.requests[Int($0)] }) {
+        let isPushed = !request.isDequeue
         let place = add(Key(queue: queue, session: request.session, isPushed: isPushed))
         consumers[queue][place].requests.append(request)
       }
-      for (number, empty) in recorded.empties.enumerated() {
+      for (number, empty) in recorded.empties.map({ record.requests[Int($0)] }).enumerated() {
         guard let place = places[Key(queue: queue, session: empty.session, isPushed: false)] else {
           continue
         }
@@ -82,7 +83,7 @@ struct ConsumerIndex {
   }
 
   /// The index of a delivery's consumer among those of its queue.
-  func place(of delivery: DeliveryRecord, in queue: Int) -> Int {
+  func place(of delivery: Hold, in queue: Int) -> Int {
     guard
       let place = places[Key(queue: queue, session: delivery.session, isPushed: delivery.isPushed)]
     else {

@@ -110,7 +110,7 @@ struct ConsumerTimeline {
       while let hold = open.first, hold.end < invokedAt { prove(hold, by: proof, in: queue) }
     }
     func answerEmpties(before instant: Int64) {
-      while let number = empties.first, case let empty = queue.recorded.empties[Int(number)],
+      while let number = empties.first, case let empty = queue.empties[Int(number)],
         empty.endedAt < instant
       {
         answer(invokedAt: empty.invokedAt, Proof(at: empty.endedAt, empty: number))
@@ -119,8 +119,8 @@ struct ConsumerTimeline {
     }
     for number in consumer.deliveries {
       let delivery = queue[delivery: number]
-      get = gets.firstPlace(near: get) { $0.delivery < number }
-      let invokedAt = gets[get].invokedAt
+      get = gets.firstPlace(near: get) { queue.record.requests[Int($0)].hold < number }
+      let invokedAt = queue.record.requests[Int(gets[get])].invokedAt
       answerEmpties(before: delivery.receivedAt)
       answer(invokedAt: invokedAt, Proof(at: delivery.receivedAt, delivery: number))
       aliveAt = max(aliveAt, starts[Int(number)], queue[message: delivery.message].invokedAt)
@@ -182,7 +182,7 @@ struct ConsumerTimeline {
   /// A session that outlives the run may have deliveries in flight, but releases none.
   private func closing(in queue: RecordedQueue, capacity: Int) -> Consumer.Release {
     let lostAt = loss(in: queue)
-    let hasEnded = lostAt != nil || !queue.isComplete || consumer.session < 0
+    let hasEnded = lostAt != nil || !queue.record.isOver || consumer.session < 0
     return Consumer.Release(
       kind: .close, session: consumer.session, from: hasEnded ? max(aliveAt, lastAck) : .max,
       to: lostAt.map(queue.failures.deadline) ?? .max, capacity: capacity)
@@ -205,7 +205,7 @@ struct ConsumerTimeline {
         .init(
           kind: .inFlight, session: consumer.session, from: isReleased ? get.invokedAt : .max,
           to: close.to,
-          capacity: get.action == .drain ? .unlimited : 1, unseenFrom: get.invokedAt))
+          capacity: get.kind == .drain ? .unlimited : 1, unseenFrom: get.invokedAt))
     }
   }
 
@@ -218,7 +218,7 @@ struct ConsumerTimeline {
           kind: .interruption, session: consumer.session, from: period.from, to: period.to,
           capacity: capacity, receivedFrom: period.receivedFrom))
     }
-    for cancel in consumer.requests where cancel.action == .cancel {
+    for cancel in consumer.requests where cancel.kind == .cancel {
       let (from, to) = (cancel.invokedAt, queue.failures.deadline(after: cancel.invokedAt))
       releases.append(
         .init(

@@ -7,6 +7,7 @@ struct OpenHolds {
   private var head = 0
 
   var count: Int { holds.count - head }
+  var deliveries: [Int32] { holds[head...].map(\.delivery) }
   var first: (end: Int64, delivery: Int32)? { count > 0 ? holds[head] : nil }
 
   /// Consumers settle roughly in order, so this moves few elements.
@@ -29,7 +30,7 @@ struct OpenHolds {
 
 /// How many messages a pushed consumer may hold, as its subscriptions and its queue change.
 struct Credit {
-  private var requests: ArraySlice<QueueDeliveries.Request>
+  private var requests: ArraySlice<RequestRecord>
   /// The recoveries that may not be over.
   private var recoveries: ArraySlice<QueueFailures.Period>
   private var prefetch = 0
@@ -76,15 +77,16 @@ struct Credit {
   /// A queue that has ignored the limit dates nothing by it.
   mutating func exceed() { prefetch += 1 }
 
-  private mutating func apply(_ request: QueueDeliveries.Request, open: inout OpenHolds) {
-    guard case .consume(let asked) = request.action else { return isCancelled = true }
+  private mutating func apply(_ request: RequestRecord, open: inout OpenHolds) {
+    guard request.kind == .consume else { return isCancelled = true }
     if isCancelled, prefetch < .unlimited {
       // The acks for an earlier subscription can give credit to one that reuses its tag.
       open.removeAll(endingBy: request.invokedAt - 1)
       replaced = (request.invokedAt, prefetch)
       prefetch = open.count
     }
-    prefetch = asked == 0 ? .unlimited : min(.unlimited, prefetch + Int(asked))
+    prefetch =
+      request.prefetch == 0 ? .unlimited : min(.unlimited, prefetch + Int(request.prefetch))
     largest = max(largest, prefetch)
     subscriptions += 1
     isCancelled = false

@@ -37,7 +37,7 @@ struct PassedMessages {
     self.starts = starts
     self.isOrdered = isOrdered
     overtakers = timelines.reduce(into: [:]) { $0.merge($1.overtakers) { first, _ in first } }
-    emptyInvocations = runningMaxima(queue.recorded.empties.map(\.invokedAt))
+    emptyInvocations = runningMaxima(queue.empties.map(\.invokedAt))
     let messages = queue.recorded.messages
     // By position in the order of the publishes: the first arrival of this or a later message,
     // and the latest start of a delivery that must precede it.
@@ -107,7 +107,7 @@ struct PassedMessages {
     let message = queue[message: number]
     let chain = queue.chain(of: message)
     let empty = firstEmpty(after: message.confirmedAt)
-    let emptyAt = empty.map { queue.recorded.empties[Int($0)].endedAt } ?? .max
+    let emptyAt = empty.map { queue.empties[Int($0)].endedAt } ?? .max
     let arrival = chain.first.map { queue[delivery: $0].receivedAt } ?? .max
     let violation: SpecificationViolation
     if let passer, chain.allSatisfy({ overtaker(of: $0, or: passer) != nil }) {
@@ -138,7 +138,7 @@ struct PassedMessages {
       guard let proof = timelines[queue.consumer(of: hold)].proofs[hold],
         let empty = proof.empty >= 0 ? proof.empty : firstEmpty(after: proof.at)
       else { continue }
-      let emptyAt = queue.recorded.empties[Int(empty)].endedAt
+      let emptyAt = queue.empties[Int(empty)].endedAt
       let later = chain[(place + 1)...]
       let start = starts[Int(hold)]
       // A release may have passed the message on before its requeue was sent.
@@ -165,7 +165,7 @@ struct PassedMessages {
       covers[place].from = covers[place - 1].from
       if covers[place].to <= covers[place - 1].to { covers[place] = covers[place - 1] }
     }
-    for (number, empty) in queue.recorded.empties.enumerated() {
+    for (number, empty) in queue.empties.enumerated() {
       let place = spans.firstPlace { $0.from < empty.endedAt } - 1
       guard place >= 0, covers[place].from < empty.invokedAt, empty.endedAt < covers[place].to
       else { continue }

@@ -1,44 +1,45 @@
 import Environment
 import Operations
 
-/// The part of a `DeliveryLog` that concerns one queue; instants in nanoseconds.
+/// The part of a `HistoryRecord` that concerns one queue; instants in nanoseconds.
 struct RecordedQueue {
   let place: Int
-  let recorded: QueueDeliveries
-  let sessions: [DeliverySession]
+  let record: HistoryRecord
+  let recorded: QueueRecord
   let index: ConsumerIndex
   let failures: QueueFailures
+  /// The dequeues that found it empty.
+  let empties: [RequestRecord]
+  /// The deliveries of what had not been published to it.
+  let strays: [Int32]
+  /// When it was confirmed empty.
+  let proofs: [Int64]
   /// Whether a policy or a client choice may remove messages unseen.
   let mayDrop: Bool
   /// When the queue was confirmed empty for good; nil if it was not.
   let drainedAt: Int64?
-  /// A history that ends early may lack the loss of any session.
-  let isComplete: Bool
-  let endedAt: Int64
-  private let messages: [MessageRecord]
-  private let deliveries: [DeliveryRecord]
 
   init(
-    of place: Int, in log: DeliveryLog, index: ConsumerIndex, failures: QueueFailures, mayDrop: Bool
+    of place: Int, in record: HistoryRecord, index: ConsumerIndex, failures: QueueFailures,
+    mayDrop: Bool
   ) {
-    self.place = place
-    self.index = index
-    self.failures = failures
-    recorded = log.queues[place]
-    self.mayDrop = mayDrop || recorded.takesInDoubt > 0
-    (messages, deliveries, sessions) = (log.messages, log.deliveries, log.sessions)
-    isComplete = log.isOver
-    endedAt = log.endedAt
+    (self.place, self.record, self.index, self.failures) = (place, record, index, failures)
+    recorded = record.queues[place]
+    empties = recorded.empties.map { record.requests[Int($0)] }
+    strays = recorded.holds.filter { record.holds[Int($0)].message < 0 }
+    proofs = recorded.proofs
+    self.mayDrop = mayDrop || recorded.mayBeTakenUnseen
     let last = index.consumers[place].compactMap(\.deliveries.last).max()
-    let lastArrival = last.map { log.deliveries[Int($0)].receivedAt } ?? .min
-    drainedAt = recorded.proofs.last.flatMap { $0 > lastArrival ? $0 : nil }
+    let lastArrival = last.map { record.holds[Int($0)].receivedAt } ?? .min
+    drainedAt = proofs.last.flatMap { $0 > lastArrival ? $0 : nil }
   }
 
+  var sessions: [SessionRecord] { record.sessions }
   var consumers: [Consumer] { index.consumers[place] }
 
-  subscript(delivery number: Int32) -> DeliveryRecord { deliveries[Int(number)] }
+  subscript(delivery number: Int32) -> Hold { record.holds[Int(number)] }
 
-  subscript(message number: Int32) -> MessageRecord { messages[Int(number)] }
+  subscript(message number: Int32) -> MessageRecord { record.messages[Int(number)] }
 
   func message(of delivery: Int32) -> MessageRecord {
     self[message: self[delivery: delivery].message]
@@ -72,15 +73,11 @@ struct RecordedQueue {
   }
 
   /// The get that brought a delivery; nil if it was pushed.
-  func get(of delivery: Int32) -> QueueDeliveries.Get? {
+  func get(of delivery: Int32) -> RequestRecord? {
     if self[delivery: delivery].isPushed { return nil }
-    return recorded.gets[recorded.gets.firstPlace { $0.delivery < delivery }]
+    let place = recorded.gets.firstPlace { record.requests[Int($0)].hold < delivery }
+    return record.requests[Int(recorded.gets[place])]
   }
-}
-
-extension DeliveryRecord {
-  /// Whether its consumer acked or discarded it.
-  var isAcked: Bool { end == .acked || end == .discarded || end == .taken }
 }
 
 extension Array {

@@ -33,14 +33,12 @@ struct SpecificationCheck {
     }
     self.timelines = timelines
     released = redeliveries.released
-    let early = Set(queue.recorded.strays.compactMap(\.simultaneous))
-    let lost =
-      lost ?? queue.recorded.messages.filter { Self.isLost($0, in: queue) && !early.contains($0) }
-    ignored = early.union(lost)
+    let lost = lost ?? queue.recorded.messages.filter { Self.isLost($0, in: queue) }
+    ignored = Set(lost)
     found = redeliveries.violations + lost.map { .lost($0) }
     found += timelines.flatMap(\.excess).map { .prefetch($0) }
-    found += queue.recorded.strays.filter { $0.simultaneous == nil }.map {
-      .fresh($0.message, at: $0.at)
+    found += queue.strays.map {
+      .fresh(queue.record.messageID(of: $0), at: queue[delivery: $0].receivedAt)
     }
     for number in queue.recorded.messages where queue[message: number].hasFailed {
       guard let first = queue.chain(of: queue[message: number]).first else { continue }

@@ -25,6 +25,42 @@ struct SpecificationResult {
     ofBag = ofFIFO.isEmpty ? [] : check.violations(isOrdered: false, starts: starts)
   }
 
+  /// By queue; nil for a stream and for a queue that receives dead letters.
+  static func all(in record: HistoryRecord, ledgers: [QueueLedger]?, drops: PossibleDrops)
+    -> [SpecificationResult?]
+  {
+    let (criteria, index) = (record.criteria, ConsumerIndex(record))
+    let reach = FailureReach(record.faults, adding: unseenStops(in: record))
+    var starts = [Int64](repeating: .min, count: record.holds.count)
+    return record.header.queues.enumerated().map { place, queue in
+      if queue.isStream || record.index.receivesDeadLetters(queue.id) { return nil }
+      let failures = QueueFailures(
+        of: queue, in: reach, netTick: criteria.cluster(of: record.header).netTick,
+        consumerTimeout: criteria.consumerTimeouts[queue.id])
+      let mayDrop = queue.deadLetters != nil || drops.reason(for: queue.id) != nil
+      // The ledger also knows late confirms and what policies explain. A dead letter may have been
+      // lost after it had left the queue.
+      let lost = queue.deadLetters == nil ? ledgers?[place].lostMessages : nil
+      return SpecificationResult(
+        RecordedQueue(of: place, in: record, index: index, failures: failures, mayDrop: mayDrop),
+        queue, lost: lost?.compactMap(record.number), witnessLimit: criteria.witnessLimit,
+        starts: &starts)
+    }
+  }
+
+  /// On an attached cluster without polls, a lost session may be the only sign of a failed node.
+  private static func unseenStops(in record: HistoryRecord) -> [Incident] {
+    let isAttached = record.queues.contains {
+      $0.drainAttempts.contains { $0.event.passive != nil }
+    }
+    guard isAttached, !record.faults.isPolled else { return [] }
+    return record.sessions.compactMap(\.lostAt?.instant).map { lostAt in
+      var stop = Incident(.nodeStopped, from: lostAt.earlier(by: QueueDrops.heartbeatTimeout))
+      stop.settled = lostAt + QueueDrops.heartbeatTimeout
+      return stop
+    }
+  }
+
   func report(by vacuity: VacuityGuard, under rules: Rules) -> CheckerReport {
     let recorded = queue.recorded
     let deliveries = queue.consumers.reduce(0) { $0 + $1.deliveries.count }
@@ -34,11 +70,11 @@ struct SpecificationResult {
       if message.last >= 0 { delivered += 1 } else if message.isConfirmed { missing += 1 }
     }
     let isPushed = queue.consumers.contains(where: \.isPushed)
-    let answered = deliveries + recorded.empties.count + recorded.strays.count
+    let answered = deliveries + queue.empties.count + queue.strays.count
     let exercises = [
       isPushed ? Exercise(.deliveries, deliveries) : Exercise(.answeredDequeues, answered),
       Exercise(.confirmedMessages, recorded.confirmed),
-      Exercise(.emptyAnswers, recorded.empties.count),
+      Exercise(.emptyAnswers, queue.empties.count),
       Exercise(.repeats, deliveries - delivered),
     ]
     let findings = zip(LinearizableQueueChecker.guarantees, [ofFIFO, ofBag]).map {
@@ -57,7 +93,7 @@ struct SpecificationResult {
       (.unorderedDrops, queue.mayDrop ? missing : 0),
     ].filter { $0.1 > 0 }
     if !isPushed, answered > 0, description.deadLetters == nil {
-      let drains = recorded.requests.count { $0.action == .drain }
+      let drains = recorded.requests.count { queue.record.requests[Int($0)].kind == .drain }
       counts += [
         (.whole(.answeredDequeues), answered),
         (.whole(.dequeuesInDoubt), recorded.requests.count - drains),

@@ -2,7 +2,7 @@ import Environment
 import Harness
 import Operations
 
-/// A few operations that no linearization satisfies, by their numbers in the `DeliveryLog`.
+/// A few operations that no linearization satisfies, by their numbers in the `HistoryRecord`.
 enum SpecificationViolation {
   /// A message was delivered that had not been published.
   case fresh(MessageID, at: Int64)
@@ -36,9 +36,9 @@ struct ViolationWriter {
       case .order(let message, let other):
         arrival(of: message, notBefore: queue[delivery: other].receivedAt)
       case .empty(let empty, let message):
-        arrival(of: message, notBefore: queue.recorded.empties[Int(empty)].endedAt)
+        arrival(of: message, notBefore: queue.empties[Int(empty)].endedAt)
       case .lost(let message):
-        queue.recorded.proofs.last ?? max(queue.endedAt, queue[message: message].invokedAt)
+        queue.proofs.last ?? max(queue.record.endedAt, queue[message: message].invokedAt)
       }
     return min(end, subject(of: violation)?.invokedAt ?? end)...end
   }
@@ -107,7 +107,7 @@ struct ViolationWriter {
     let own = subject(of: violation).map(operations) ?? []
     switch violation {
     case .order(_, let other): return own + operations(of: queue.message(of: other))
-    case .empty(let empty, _): return [queue.recorded.empties[Int(empty)].operation] + own
+    case .empty(let empty, _): return [queue.empties[Int(empty)].operation] + own
     case .repeated(_, _, let proof?) where proof.delivery >= 0:
       return own + operations(of: queue.message(of: proof.delivery))
     default: return own
@@ -140,7 +140,7 @@ struct ViolationWriter {
       return "ORDER: \(confirm(of: number)), before \(name(of: other)) was published, but that was "
         + "delivered first, \(arrival(other))\(absence(of: number))"
     case .empty(let place, let number):
-      let empty = queue.recorded.empties[Int(place)]
+      let empty = queue.empties[Int(place)]
       return
         "EMPTY: \(dequeue: Int32(clamping: empty.operation)) found the queue empty at "
         + "\(time(empty.endedAt)), "

@@ -30,7 +30,8 @@ struct StreamAudit {
   private var exemptions: [ExemptionCount] = []
 
   init(
-    _ log: StreamLog, resends: Resends?, causes: FaultView, drainBegan: Instant?,
+    _ log: StreamLog, resends: ((MessageID) -> Bool) -> (resent: Int?, duplicated: Int),
+    causes: FaultView, drainBegan: Instant?,
     criteria: Criteria
   ) {
     self.log = log
@@ -73,8 +74,8 @@ struct StreamAudit {
     totals.settled = totals.deliveries
     account.confirms = totals.confirmed + log.confirmedMarkers
     account.delivered = totals.confirmed - account.missing.count
-    guard let resends else { return }
-    (totals.resent, totals.duplicatedByResend) = resends.count(of: log.queue) { message in
+
+    (totals.resent, totals.duplicatedByResend) = resends { message in
       log.pages.place(of: message).map { log.messages[$0].copies > 0 } ?? false
     }
   }

@@ -1,128 +1,123 @@
 import Environment
 package import Harness
 package import Operations
+package import Record
 
 /// Checks the contents of streams against what was published. It takes linear time.
 ///
 /// A message published in the drain is an end marker. A reader that starts in the drain and reaches
 /// a marker has read its replica's whole log, so a message that it lacks is lost, even if others
 /// have read it. Offsets may have gaps, because RabbitMQ stores its own records in the log.
-package struct StreamChecker: AccountingChecker {
+package struct StreamChecker: RecordChecker {
   package static let name = "stream-log"
   package static let guarantees = Guarantee.ofStreamContents
 
-  private struct Publish: Sendable {
-    var stream: Int
-    var place: Int
-  }
-
-  private let index: HistoryIndex
-  private let criteria: Criteria
-  private var vacuity: VacuityGuard
-  private var logs: [StreamLog] = []
-  /// By the place of a queue in the header: its index in `logs`.
-  private var streams: [Int?] = []
-  private var publishes = OperationWindow<Publish?>()
-  private var sessions: [SessionOpening?] = []
-  private var drainBegan: Instant?
-  private var isDraining: Bool { drainBegan != nil }
-  private var resendCauses: FaultView
-  private var resends: Resends?
+  private let record: HistoryRecord
+  /// By queue; nil unless it is a stream.
+  private var logs: [StreamLog?]
+  /// By queue: how many of its deliveries were read.
+  private var reads: [Int]
   private var nodes: [NodeID]
+  private var drainBegan: Instant?
+  /// The first message that was published in the drain.
+  private var firstMarker = Int32.max
 
-  package init(header: HistoryHeader, criteria: Criteria) {
-    index = HistoryIndex(header: header)
-    self.criteria = criteria
-    vacuity = VacuityGuard(criteria: criteria)
-    nodes = header.nodes
-    resendCauses = FaultModels(header: header, criteria: criteria).streamWriters
-    if criteria.allowances.contains(where: \.resendsUnconfirmed) { resends = Resends() }
-    for queue in header.queues {
-      streams.append(queue.isStream ? logs.count : nil)
-      if queue.isStream {
-        logs.append(StreamLog(queue.id, clients: index.clientBound, criteria: criteria))
-      }
-    }
+  package static func replays(_ header: HistoryHeader, criteria: Criteria) -> Bool {
+    header.queues.contains(where: \.isStream)
   }
 
-  package mutating func observe(_ events: Span<TimedEvent>) throws(CheckerFailure) {
-    if logs.isEmpty { return }
-    for place in events.indices { try observe(events[place]) }
-  }
-
-  @inline(__always)
-  package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
-    vacuity.observe(event.event)
-    resendCauses.observe(event)
-    if !isDraining { resends?.observe(event.event) }
-    switch event.event {
-    case .invoked(let invocation):
-      let publish = try invoke(invocation, at: event.at)
-      try publishes.open(invocation.operation, publish)
-    case .written(let written):
-      guard let publish = publishes[written.operation] ?? nil else { return }
-      logs[publish.stream].messages[publish.place].session = written.session
-    case .completed(let operation, let outcome):
-      guard let publish = try publishes.close(operation),
-        !isDraining || criteria.rules.keepsAccount
-      else { return }
-      logs[publish.stream].complete(publish.place, outcome, at: event.at)
-    case .delivered(let delivery):
-      guard let stream = streams[try index.place(of: delivery.queue)] else { return }
-      let number = Int(delivery.receipt.session.rawValue)
-      guard number < sessions.count, let session = sessions[number] else {
-        throw CheckerFailure("session \(number) reads a stream but was never opened")
-      }
-      try logs[stream].read(delivery.receipt, by: session, at: event.at)
-    case .sessionOpened(let opening) where index.lists(opening.client):
-      let number = try sessions.place(of: opening.session, adding: nil)
-      sessions[number] = opening
-    case .fault(let fault) where FaultKind(rawValue: fault.name)?.isPermanent == true:
-      nodes.removeAll(where: fault.nodes.contains)
-    case .fault(let fault) where fault.completesPowerLoss:
-      for stream in logs.indices { logs[stream].powerLosses.append(event.at) }
-    case .phase(.drain): drainBegan = event.at
-    default: break
-    }
-  }
-
-  private mutating func invoke(_ invocation: Invocation, at now: Instant) throws(CheckerFailure)
-    -> Publish?
+  package static func check(_ record: HistoryRecord, _ shared: Analyses) throws(CheckerFailure)
+    -> CheckerReport
   {
-    guard let stream = streams[try index.place(of: invocation.queue)] else { return nil }
-    switch invocation.action {
-    case .publish(let message) where index.lists(message.client):
-      return Publish(
-        stream: stream, place: try logs[stream].publish(message, isMarker: isDraining, at: now))
-    case .consume where index.lists(invocation.client):
-      logs[stream].attach(invocation.client, isDraining: isDraining)
-    case .cancel: break
-    default: throw CheckerFailure("operation \(invocation.operation) is not possible on a stream")
-    }
-    return nil
-  }
-
-  package mutating func confirm(late confirms: [LateConfirm]) {
-    for late in confirms {
-      guard let stream = (try? index.place(of: late.queue)).flatMap({ streams[$0] }),
-        let place = logs[stream].pages.place(of: late.message)
-      else { continue }
-      logs[stream].complete(place, .ok(.confirmed), at: late.at)
-    }
-  }
-
-  package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
     var report = CheckerReport(findings: [], measures: [])
-    for log in logs {
+    guard replays(record.header, criteria: record.criteria) else { return report }
+    let logs = record.header.queues.map {
+      $0.isStream
+        ? StreamLog($0.id, clients: record.index.clientBound, criteria: record.criteria) : nil
+    }
+    var checker = StreamChecker(
+      record: record, logs: logs, reads: logs.map { _ in 0 }, nodes: record.header.nodes)
+    try record.replay { step, row, now throws(CheckerFailure) in
+      try checker.take(step, row, at: now)
+    }
+    for late in record.lateConfirms {
+      checker.complete(
+        late.message, in: try record.index.place(of: late.queue), .ok(.confirmed), late.at)
+    }
+    let causes = shared.models.streamWriters.after(record)
+    for case (let place, let log?) in checker.logs.enumerated() {
       let audit = StreamAudit(
-        log, resends: resends, causes: resendCauses, drainBegan: drainBegan, criteria: criteria)
+        log,
+        resends: { record.countResends(to: place, before: checker.firstMarker, isReceived: $0) },
+        causes: causes, drainBegan: checker.drainBegan, criteria: record.criteria)
       try audit.totals.reconcile()
-      report.findings += audit.findings(vacuity, nodes: nodes)
+      report.findings += audit.findings(shared.vacuity, nodes: checker.nodes)
       report.measures += audit.totals.measures
       report.totals.append(audit.totals)
       report.accounts.append(audit.account)
     }
     return report
+  }
+
+  private mutating func take(
+    _ step: HistoryRecord.Step, _ row: Int32, at now: Instant
+  ) throws(CheckerFailure) {
+    let isDraining = drainBegan != nil
+    switch step {
+    case .published:
+      let message = record.messages[Int(row)]
+      if isDraining { firstMarker = min(firstMarker, row) }
+      try logs[Int(message.queue)]?.publish(message, isMarker: isDraining, at: now)
+    case .completed where !isDraining || record.criteria.rules.keepsAccount:
+      let message = record.messages[Int(row)]
+      guard message.isConfirmed || message.hasFailed else { return }
+      let failure: Failure = message.outcome == .returned ? .returned : .notWritten
+      let outcome: Outcome = message.isConfirmed ? .ok(.confirmed) : .fail(failure)
+      complete(message.message, in: Int(message.queue), outcome, now)
+    case .requested:
+      let request = record.requests[Int(row)]
+      let client = ClientID(UInt32(request.client))
+      guard logs[Int(request.queue)] != nil, request.kind != .cancel else { return }
+      guard request.kind == .consume, record.index.lists(client) else {
+        throw CheckerFailure("operation \(request.operation) is not possible on a stream")
+      }
+      logs[Int(request.queue)]?.attach(client, isDraining: isDraining)
+    case .delivered: try read(row, at: now)
+    case .timeline: observe(record.timeline[Int(row)].event)
+    default: break
+    }
+  }
+
+  private mutating func complete(
+    _ message: MessageID, in queue: Int, _ outcome: Outcome, _ at: Instant
+  ) {
+    guard let place = logs[queue]?.pages.place(of: message) else { return }
+    logs[queue]?.complete(place, outcome, at: at)
+  }
+
+  private mutating func read(_ number: Int32, at now: Instant) throws(CheckerFailure) {
+    let hold = record.holds[Int(number)]
+    let queue = Int(hold.queue)
+    guard logs[queue] != nil else { return }
+    guard let session = record.sessions[Int(hold.session)].owner, record.index.lists(session.client)
+    else { throw CheckerFailure("session \(hold.session) reads a stream but was never opened") }
+    var receipt = Receipt(
+      session: session.session, tag: hold.tag, message: record.messageID(of: number),
+      redelivered: hold.isFlagged, defects: hold.defects)
+    receipt.position = record.queues[queue].offsets[reads[queue]]
+    reads[queue] += 1
+    try logs[queue]?.read(receipt, by: session, at: now)
+  }
+
+  private mutating func observe(_ event: TimedEvent) {
+    switch event.event {
+    case .fault(let fault) where FaultKind(rawValue: fault.name)?.isPermanent == true:
+      nodes.removeAll(where: fault.nodes.contains)
+    case .fault(let fault) where fault.completesPowerLoss:
+      for place in logs.indices { logs[place]?.powerLosses.append(event.at) }
+    case .phase(.drain): drainBegan = event.at
+    default: break
+    }
   }
 }
 

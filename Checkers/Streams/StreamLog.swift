@@ -83,9 +83,10 @@ struct StreamLog: Sendable {
     retention = criteria.allowance(of: queue)?.retention
   }
 
-  mutating func publish(_ id: MessageID, isMarker: Bool, at now: Instant) throws(CheckerFailure)
-    -> Int
+  mutating func publish(_ message: MessageRecord, isMarker: Bool, at now: Instant)
+    throws(CheckerFailure)
   {
+    let id = message.message
     let place: Int
     if let known = pages.place(of: id) {
       place = known
@@ -94,13 +95,11 @@ struct StreamLog: Sendable {
       allowance.countPage()
       messages += repeatElement(Message(), count: MessagePages.pageSize)
     }
-    guard messages[place].state == .unused else {
-      throw CheckerFailure("message \(id) is published twice")
-    }
+
     allowance.countMessage()
     published += 1
     messages[place] = Message(id: id, publishedAt: now, state: isMarker ? .marker : .indeterminate)
-    return place
+    messages[place].session = SessionID(UInt32(bitPattern: message.session))
   }
 
   mutating func complete(_ place: Int, _ outcome: Outcome, at now: Instant) {

@@ -9,7 +9,7 @@ import Testing
 /// What a correct broker may do around a basic.cancel, and what it may not.
 @Suite struct CancelTests {
   private func violated(_ story: Story) -> [Guarantee] {
-    let checkers: [any Checker.Type] = [
+    let checkers: [any CheckerIdentity.Type] = [
       Ledger.self, DeliveryProtocol.self, Prefetch.self, Redelivery.self, Orphans.self,
     ]
     let report = CheckerSuite.check(story.history, criteria: Story.criteria, checkers: checkers)

@@ -253,8 +253,10 @@ import Testing
   @Test func flaggedAndRepeatedDeliveriesHaveNoOrder() throws {
     var story = Story()
     let messages = (0..<3).map { _ in story.publish() }
+    story.consume(3, prefetch: 1)
     story.deliver(messages[0])
     story.deliver(messages[2])
+    story.lose(session: 3)
     story.settle(messages[0], .requeue)
     story.deliver(messages[0], redelivered: true)
     story.deliver(messages[1], redelivered: true)

@@ -135,7 +135,7 @@ import Testing
     #expect(stranger == "message 7.0 is published by a client that the header omits")
     #expect(
       failure { $0.add(.broker(BrokerEvent(kind: .drained))) }
-        == "a drained or undrained event at 0.007000 s names no queue")
+        == "a drained or undrained event names no queue")
   }
 
   @Test func numbersFarFromDenseAreRefused() {
@@ -181,7 +181,9 @@ import Testing
           $0.applies(to: queue) && ![.stateMachineSafety, .diskReclaimed].contains($0)
         }
       }
-      #expect(report.findings.count == judged.reduce(0, +))
+      #expect(
+        report.findings.count { ![.stateMachineSafety, .diskReclaimed].contains($0.guarantee) }
+          == judged.reduce(0, +))
       failures += report.failures.count
     }
     guard Sample.isComplete else { return }

@@ -36,16 +36,13 @@ import Testing
   }
 
   @Test(.needs(.time)) func numbersFarApartAreRefusedAndLeaveNothingBehind() throws {
-    var store = MessageStore(clientBound: 4, hops: 0)
-    var state = MessageState()
-    state.operation = 1
-    _ = try store.add(message(0, 1 << 31), state)
-    let high = #expect(throws: CheckerFailure.self) { try store.add(message(1, .max), state) }
+    var table = ValueTable()
+    try table.add(message(0, 1 << 31), 0)
+    let high = #expect(throws: CheckerFailure.self) { try table.add(message(1, .max), 1) }
     #expect(high?.reason == "message 1.4294967295 has too high a number")
-    let slot = try store.add(message(1, 7), state)
-    #expect(store[slot].operation == 1 && store.slot(of: message(1, 7)) == slot)
-    #expect(store.slot(of: message(1, 8)) == nil && store.slot(of: message(1, .max)) == nil)
-    #expect(throws: CheckerFailure.self) { try store.add(message(4, 0), state) }
+    try table.add(message(1, 7), 2)
+    #expect(table.value(of: message(1, 7)) == 2)
+    #expect(table.value(of: message(1, 8)) == nil && table.value(of: message(1, .max)) == nil)
   }
 
   @Test(.needs(.time)) func fewMessagesGetFewPages() throws {

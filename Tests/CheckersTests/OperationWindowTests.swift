@@ -4,7 +4,7 @@ import Operations
 import TestNeeds
 import Testing
 
-@testable import Checkers
+@testable import Record
 
 /// Operations are found by their numbers, however many of those nobody uses.
 @Suite struct OperationWindowTests {

@@ -66,7 +66,7 @@ struct ArchitectureTests {
   @Test("The extension points are all that workloads and checkers see")
   func extensionsAreNarrow() {
     let allowed: Set<String> = [
-      "Environment", "CanonicalJSON", "Operations", "Features", "Harness",
+      "Environment", "CanonicalJSON", "Operations", "Features", "Harness", "Record",
     ]
     for name in ["Workloads", "Checkers"] {
       let target = manifest.targets.first { $0.name == name }

@@ -74,13 +74,8 @@ package struct HistoryCheck {
 
   /// What chosen checkers make of it; where there is no plan one confirmed message is enough.
   package func judged(for choices: [CheckerChoice]) throws -> Judged {
-    // The specification also shows violations of two of the ledger's guarantees.
-    let needsSpecification =
-      reader.imported == nil
-      && choices.flatMap(\.guarantees).contains { $0 == .noResurrection || $0 == .channelOrder }
     let checkers = CheckerSuite.all.filter { checker in
       choices.contains { $0.checkers.contains { $0 == checker } }
-        || needsSpecification && checker == LinearizableQueueChecker.self
     }
     if let plan { return try judged(by: plan, checkers: checkers, measuresLatency: false) }
     var plan = PlanOptions.demands(on: reader.header)
@@ -126,7 +121,7 @@ package struct HistoryCheck {
   }
 
   private func judged(
-    by plan: TestPlan, checkers: [any Checker.Type], measuresLatency: Bool = true,
+    by plan: TestPlan, checkers: [any CheckerIdentity.Type], measuresLatency: Bool = true,
     losses: ApplicationLosses? = nil
   ) throws -> Judged {
     var plan = plan
@@ -151,7 +146,7 @@ package struct HistoryCheck {
     return judge.conclude(truncation: ending.isComplete ? nil : "\(reader.path): \(ending)")
   }
 
-  /// Passes the history to `judge`, half of whose work is done on another thread.
+  /// Passes the history to `judge`, whose scans run on another thread.
   private func feed(_ judge: inout HistoryJudge) throws -> HistoryEnding {
     var second = judge.split()
     let ending = try reader.forEachBatch(

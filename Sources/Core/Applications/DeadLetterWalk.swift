@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Operations
+import Record
 
 /// Follows a message from queue to queue, by what consumers saw of it and by its dead-letter route.
 struct DeadLetterWalk {

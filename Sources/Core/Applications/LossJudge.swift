@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Operations
+import Record
 
 /// Decides for each message that was not consumed whether the application's choices explain it.
 struct LossJudge {

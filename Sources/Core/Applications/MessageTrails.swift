@@ -1,6 +1,7 @@
 import Environment
 import Harness
 package import Operations
+import Record
 
 /// Follows each message of an application through a history.
 package struct MessageTrails: Sendable {

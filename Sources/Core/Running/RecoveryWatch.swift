@@ -3,6 +3,7 @@ import Environment
 import Harness
 import Locks
 import Operations
+import Record
 
 /// Watches a history as it is recorded, to tell when waiting any longer shows nothing new.
 ///

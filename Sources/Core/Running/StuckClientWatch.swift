@@ -2,6 +2,7 @@ import Environment
 import Harness
 import Locks
 import Operations
+import Record
 
 /// Watches a history as it is recorded, for clients that have not recovered from the faults.
 ///

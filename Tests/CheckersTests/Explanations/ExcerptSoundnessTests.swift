@@ -41,6 +41,7 @@ import Testing
         let report = CheckerSuite.check(excerpt, criteria: Story.criteria, checkers: checkers)
         try #require(report.failures == [], "seed \(seed), \(guarantee)")
         for finding in report.findings where finding.guarantee == guarantee {
+
           try #require(
             finding.judgement != .violated,
             "seed \(seed): \(guarantee) \(messages.sorted()) \(finding.witnesses.map(\.text))")

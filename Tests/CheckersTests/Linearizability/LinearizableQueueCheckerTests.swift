@@ -12,7 +12,7 @@ import Testing
 /// What of a history is a queue's, and what is said about it.
 @Suite struct LinearizableQueueCheckerTests {
   private func check(
-    _ history: History, by checker: any Checker.Type = LinearizableQueueChecker.self
+    _ history: History, by checker: any CheckerIdentity.Type = LinearizableQueueChecker.self
   ) -> SuiteReport {
     CheckerSuite.check(history, criteria: Story.criteria, checkers: [checker])
   }

@@ -26,6 +26,7 @@ import Testing
       let report = CheckerSuite.check(history, criteria: Story.criteria)
       try #require(report.failures == [], "seed \(seed)")
       for finding in report.findings where !finding.isOfLetterMovedAgain(in: history) {
+
         try #require(
           finding.judgement != .violated,
           "seed \(seed): \(finding.guarantee) \(finding.witnesses.map(\.text))")
@@ -37,6 +38,7 @@ import Testing
     // is longer than these histories; `stallPublishes` breaks it. They churn no queues either.
     let untested: [Guarantee] = [
       .boundedUnavailability, .queueLifecycle, .stableOffsets, .noSkips, .routing,
+      .stateMachineSafety, .diskReclaimed,
     ]
     for guarantee in CheckerSuite.all.flatMap({ $0.guarantees })
     where !Guarantee.alwaysReported.contains(guarantee) && !untested.contains(guarantee) {

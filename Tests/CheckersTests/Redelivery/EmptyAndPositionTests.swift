@@ -186,9 +186,7 @@ import Testing
   private func position(
     _ story: Story, _ policy: RequeuePolicy = .original
   ) throws -> (Finding, overtaken: MeasureValue?) {
-    var checker = Redelivery(header: story.header, criteria: Story.criteria(policy))
-    for event in story.history.events { try checker.observe(event) }
-    let report = try checker.conclude()
+    let report = try Redelivery.check(story.history, criteria: Story.criteria(policy))
     return (
       try #require(report.findings.first { $0.guarantee == .requeuePosition }),
       report.measures.first { $0.key == .whole(.mostOvertaken) }?.value

@@ -57,9 +57,7 @@ import Testing
   private func compare(
     _ history: History, _ policy: RequeuePolicy, _ seen: inout [String: Int], _ name: String
   ) throws {
-    var checker = Redelivery(header: history.header, criteria: Story.criteria(policy))
-    for event in history.events { try checker.observe(event) }
-    let report = try checker.conclude()
+    let report = try Redelivery.check(history, criteria: Story.criteria(policy))
     for queue in history.header.queues {
       let naive = NaiveRedelivery(NaiveDeliveries(history, queue: queue.id))
       func violations(_ guarantee: Guarantee) -> Int? {

@@ -18,9 +18,7 @@ import Testing
   private let guarantees = Redelivery.guarantees
 
   private func check(_ history: History, _ policy: RequeuePolicy) throws -> CheckerReport {
-    var checker = Redelivery(header: history.header, criteria: Story.criteria(policy))
-    for event in history.events { try checker.observe(event) }
-    return try checker.conclude()
+    try Redelivery.check(history, criteria: Story.criteria(policy))
   }
 
   private func finding(_ report: CheckerReport, _ guarantee: Guarantee) throws -> Finding {

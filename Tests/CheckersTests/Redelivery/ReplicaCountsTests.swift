@@ -33,12 +33,10 @@ import Mutations
   }
 
   private func judge(_ evidence: EmptinessEvidence?, _ detail: String = "") throws -> Judgement? {
-    var checker = ReplicaAgreement(
-      header: Self.header, criteria: Criteria(minimumConfirmed: 0, unavailabilityBound: .seconds(5))
-    )
+    var timed: [TimedEvent] = []
     let message = MessageID(client: ClientID(0), sequence: 0)
     let receipt = Receipt(session: SessionID(0), tag: 1, message: message, redelivered: false)
-    try checker.observe(
+    timed.append(
       TimedEvent(at: .zero, .delivered(Delivery(queue: QueueID(0), receipt: receipt))))
     let events: [Event] = [
       .broker(
@@ -46,8 +44,11 @@ import Mutations
           kind: .undrained, queue: QueueID(0), detail: detail,
           evidence: evidence.map { .emptiness($0) })), .phase(.done),
     ]
-    for event in events { try checker.observe(TimedEvent(at: .zero + .seconds(6), event)) }
-    return try checker.conclude().findings.first?.judgement
+    for event in events { timed.append(TimedEvent(at: .zero + .seconds(6), event)) }
+    return try ReplicaAgreement.check(
+      History(header: Self.header, events: timed),
+      criteria: Criteria(minimumConfirmed: 0, unavailabilityBound: .seconds(5))
+    ).findings.first?.judgement
   }
 
   @Test func differentDepthsAreJudged() throws {

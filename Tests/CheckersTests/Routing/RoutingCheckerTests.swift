@@ -91,7 +91,7 @@ import Testing
 
   private func report(
     _ text: String, kind: QueueKind, version: String = "3.13.7", system: String = "rabbitmq",
-    checker: any Checker.Type
+    checker: any CheckerIdentity.Type
   ) -> SuiteReport {
     let nodes = [NodeID(1), NodeID(2), NodeID(3)]
     var (script, state) = (Script(), NodeState())

@@ -1,3 +1,4 @@
+import Checkers
 import Environment
 import Harness
 import Operations

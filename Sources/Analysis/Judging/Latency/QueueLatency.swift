@@ -18,7 +18,7 @@ package struct QueueLatency: Hashable, Sendable {
   }
 
   /// Nil for a queue without publishes.
-  init?(_ times: LatencyTracker.Times) {
+  init?(_ times: LatencyTimes) {
     self.init(
       confirm: LatencyPercentiles(times.confirm), endToEnd: LatencyPercentiles(times.endToEnd),
       unanswered: times.unanswered)

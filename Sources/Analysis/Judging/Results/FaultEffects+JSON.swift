@@ -1,4 +1,5 @@
 import CanonicalJSON
+import Checkers
 import Environment
 import Harness
 import Operations

@@ -1,4 +1,5 @@
 package import CanonicalJSON
+import Checkers
 import Environment
 import Harness
 import Operations

@@ -7,7 +7,7 @@ package struct CheckerChoice: Sendable {
   /// The name that was asked for.
   package var name: String
   /// Who judges it.
-  package var checkers: [any Checker.Type]
+  package var checkers: [any CheckerIdentity.Type]
   /// What of that counts.
   package var guarantees: [Guarantee]
 }

@@ -22,7 +22,8 @@ package struct HistoryJudge: Sendable {
   private let requirementsIfCalm: [Requirements]?
   private let header: HistoryHeader
   private let imported: JepsenImport?
-  private var suite: CheckerSuite
+  /// Nil in the second half of a `split`.
+  private var suite: CheckerSuite?
   private let attribution: ApplicationLosses?
   /// Nil unless messages of an application moved between queues.
   private var folding: FoldedHistory?
@@ -30,11 +31,13 @@ package struct HistoryJudge: Sendable {
   private var traffic: FaultTrafficTracker
   private var destroyed: DestroyedQueues
   private var faults: FaultEffectTracker
-  /// Nil for an imported history, whose times are not those of a publisher.
-  private var latency: LatencyTracker?
+  /// False for an imported history, whose times are not those of a publisher.
+  private var measuresLatency: Bool
+  /// Latencies need the events as they were. Nil unless the suite gets them folded.
+  private var unfolded: RecordBuilder?
   private let healedSteps: [FaultID: FaultID]
   private var last = Instant.zero
-  /// Whether the other half of a `split` keeps the timeline, the traffic and the latencies.
+  /// Whether the other half of a `split` keeps the timeline and the traffic.
   private var isSplit = false
 
   /// A judge of a history with this header.
@@ -51,7 +54,7 @@ package struct HistoryJudge: Sendable {
   package init(
     plan: TestPlan, isPlanKnown: Bool = true, requirementsIfCalm: [Requirements]? = nil,
     header: HistoryHeader, imported: JepsenImport? = nil,
-    checkers: [any Checker.Type] = CheckerSuite.all, attribution: ApplicationLosses? = nil
+    checkers: [any CheckerIdentity.Type] = CheckerSuite.all, attribution: ApplicationLosses? = nil
   ) throws(UnplannedQueue) {
     try Self.requireQueues(of: header, in: plan)
     var plan = plan
@@ -91,7 +94,8 @@ package struct HistoryJudge: Sendable {
       header: header, plan: liveness,
       followsMirrors: plan.criteria.rules.mirroredLossesNeedCause
         && header.queues.contains { $0.kind == .mirrored })
-    if ImportedKnowledge(header) == nil { latency = LatencyTracker(header: header) }
+    measuresLatency = ImportedKnowledge(header) == nil
+    if folding != nil { unfolded = RecordBuilder(header: header, criteria: plan.criteria) }
     healedSteps = Dictionary(
       PlannedSchedule(plan.schedule).steps.compactMap { step in step.ends.map { (step.id, $0) } },
       uniquingKeysWith: { first, _ in first })
@@ -117,44 +121,40 @@ package struct HistoryJudge: Sendable {
   /// Takes the next events of the history.
   package mutating func observe(_ events: Span<TimedEvent>) {
     if events.isEmpty { return }
-    let isOnlyTraffic = !isSplit && CheckerSuite.isOnlyTraffic(events)
-    if let folded = folding?.fold(events) {
-      suite.observe(folded.span)
-    } else if isOnlyTraffic {
-      suite.feed(events)
+    if suite != nil, let folded = folding?.fold(events) {
+      suite?.observe(folded.span)
     } else {
-      suite.observe(events)
+      suite?.observe(events)
     }
     if isSplit { return }
-    if !isOnlyTraffic {
+    if !CheckerSuite.isOnlyTraffic(events) {
       // Many queues fill the timeline before the logs are read. Other plans keep their results.
       timeline.observe(events, keepsLogLines: !plan.groups.isEmpty || attribution?.migration != nil)
       destroyed.observe(events)
       faults.observe(events)
     }
-    latency?.observe(events)
+    unfolded?.observe(events)
     traffic.observe(events, ends: healedSteps)
     last = events[events.count - 1].at
   }
 
   /// Saves the time for latencies, if only findings are wanted.
   package mutating func omitLatency() {
-    latency = nil
+    (measuresLatency, unfolded) = (false, nil)
   }
 
-  /// Moves about half of the work to a second judge, which can run on another thread. Both must
+  /// Moves all work but the checkers to a second judge, which can run on another thread. Both must
   /// observe all events, and be joined before `conclude`.
   package mutating func split() -> HistoryJudge {
     var second = self
-    second.suite = suite.split()
+    second.suite = nil
     isSplit = true
     return second
   }
 
   /// Takes back the work that `split` moved.
   package mutating func join(_ second: HistoryJudge) {
-    var checkers = suite
-    checkers.join(second.suite)
+    let checkers = suite
     self = second
     suite = checkers
   }
@@ -162,13 +162,17 @@ package struct HistoryJudge: Sendable {
   /// What came out; called once, after the last event. `truncation` says what is missing at the end
   /// of the history; nil if nothing is.
   package mutating func conclude(truncation: String? = nil) -> Judged {
-    precondition(!isSplit, "a split judge is joined before it concludes")
+    guard !isSplit, var suite = suite.take() else {
+      preconditionFailure("a split judge is joined before it concludes")
+    }
     var report = suite.conclude()
     let traces = traceEvidence(for: report)
     for place in report.answers.indices {
       traces?.explain(&report.answers[place].report, of: header.queues)
     }
-    latency?.confirm(late: suite.lateConfirms)
+    let timed = (try? unfolded.take()?.finish()) ?? suite.record
+    let times = measuresLatency ? timed.map(LatencyTimes.all) ?? [] : []
+    let latencies = Dictionary(zip(header.queues.map(\.id), times)) { first, _ in first }
     timeline.dateLogLines(by: header)
     if self.plan.criteria.rules.recordsEffects { timeline.effects = faults.effects.merged }
     timeline.mirrorFailures = faults.mirrorFailures
@@ -190,8 +194,8 @@ package struct HistoryJudge: Sendable {
       timeline: timeline,
       warnings: truncation.map { [RunWarning(.truncated, $0)] } ?? [])
     for index in run.queues.indices {
-      let times = latency?.times(of: run.queues[index].description.id)
-      run.queues[index].latency = times.flatMap(QueueLatency.init)
+      run.queues[index].latency = latencies[run.queues[index].description.id].flatMap(
+        QueueLatency.init)
       run.queues[index].claimStateMachineSafety()
       guard plan.criteria.rules.keepsAccount, plan.application == nil else { continue }
       run.queues[index].requireAccount(

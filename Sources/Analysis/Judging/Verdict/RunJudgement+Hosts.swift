@@ -1,6 +1,8 @@
+import Checkers
 import Environment
 import Harness
 import Operations
+import Checkers
 import Scans
 
 extension RunJudgement {

@@ -57,7 +57,7 @@ package struct ExcerptSelector: Sendable {
   var unanswered: [SessionID: UnansweredPublishes] = [:]
   var disturbance = BrokerDisturbance()
   /// Finds the late confirms that a loss depends on; nil for other guarantees.
-  private var census: ConfirmCensus?
+  private var builder: RecordBuilder?
   private var keptLate = 0
   /// How many messages were published in the whole history, and how many events it has.
   var wholeMessages = 0
@@ -86,7 +86,7 @@ package struct ExcerptSelector: Sendable {
       ? .ofSideClients
       : (witness.restates.isEmpty ? guarantee : .linearizableFIFO).excerptRules(
         of: queue, in: header)
-    if isLoss { census = ConfirmCensus(queues: header.queues) }
+    if isLoss { builder = RecordBuilder(header: header) }
     related = Self.related(to: queue, in: header)
     namedMessages = messages.union(witness.message.map { [$0] } ?? [])
     namedOperations = Set(witness.operations)
@@ -136,8 +136,10 @@ package struct ExcerptSelector: Sendable {
   }
 
   private mutating func keepLateConfirms(after event: TimedEvent) {
-    census?.observe(event)
-    while keptLate < census?.late.count ?? 0, let message = census?.late[keptLate].message {
+    builder?.observe(event)
+    while keptLate < builder?.record.lateConfirms.count ?? 0,
+      let message = builder?.record.lateConfirms[keptLate].message
+    {
       keptLate += 1
       guard let number = number(of: message), let place = messages[Int(number)].number else {
         continue

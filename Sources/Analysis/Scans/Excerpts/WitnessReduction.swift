@@ -19,7 +19,7 @@ package struct WitnessReduction {
 
   private let excerpt: Excerpt
   private let criteria: Criteria
-  private let checkers: [any Checker.Type]
+  private let checkers: [any CheckerIdentity.Type]
   private var runs = 0
   private var events = 0
   private var isCut = false

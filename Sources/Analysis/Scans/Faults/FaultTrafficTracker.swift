@@ -1,3 +1,4 @@
+import Checkers
 import Environment
 package import Harness
 package import Operations
@@ -41,8 +42,8 @@ package struct FaultTrafficTracker: Sendable {
   private var clientNodes = NumberedTable<Int>()
   private var sessionNodes = NumberedTable<Int>()
   private var counters: [Counter]
-  private var attempts = OpenAttempts()
-  private var holds = NumberedTable<HeldTags>()
+  private var attempts = OperationWindow<Int32>()
+  private var holds = NumberedTable<OpenNumbers<Int>>()
   /// By session: when it last settled a message, and the counter of that.
   private var settlements = NumberedTable<LastSettlement>()
   /// Each with what the counters were when it began.
@@ -152,13 +153,13 @@ extension FaultTrafficTracker {
       counters[counter].published += 1
       counters[counter].open += 1
     }
-    attempts.open(invocation.operation, Int32(counter) << 2 | attempt.rawValue)
+    try? attempts.open(invocation.operation, Int32(counter) << 2 | attempt.rawValue)
   }
 
   /// `receipt` is that of the message that it brought.
   @inline(__always)
   private mutating func complete(_ operation: OperationID, _ receipt: Receipt?) {
-    guard let packed = attempts.close(operation) else { return }
+    guard attempts[operation] != nil, let packed = try? attempts.close(operation) else { return }
     let (counter, attempt) = (Int(packed >> 2), packed & 3)
     if attempt == Attempt.publish.rawValue { counters[counter].open -= 1 }
     guard let receipt else { return }
@@ -173,24 +174,18 @@ extension FaultTrafficTracker {
   }
 
   private mutating func hold(_ receipt: Receipt, _ counter: Int) {
-    let isNew = holds.update(receipt.session.rawValue, initial: HeldTags()) { held in
+    let isNew = holds.update(receipt.session.rawValue, initial: OpenNumbers()) { held in
+      guard receipt.tag > held.highest else { return false }
       held.add(receipt.tag, counter)
+      return true
     }
     if isNew { counters[counter].held += 1 }
   }
 
   private mutating func settle(_ settlement: Settlement, at instant: Instant) {
-    if settlement.multiple {
-      if let counter = release(settlement.session, upTo: settlement.tag).last {
-        settlements[settlement.session.rawValue] = LastSettlement(at: instant, counter: counter)
-      }
-      return
-    }
-    let counter = holds.update(settlement.session.rawValue, initial: HeldTags()) { held in
-      held.remove(settlement.tag)
-    }
-    guard let counter else { return }
-    counters[counter].held -= 1
+    guard
+      let counter = release(settlement.tag, multiple: settlement.multiple, of: settlement.session)
+    else { return }
     settlements[settlement.session.rawValue] = LastSettlement(at: instant, counter: counter)
   }
 
@@ -201,16 +196,20 @@ extension FaultTrafficTracker {
       counters[last.counter].lostSettlements += 1
     }
     settlements[session.rawValue] = nil
-    release(session, upTo: .max)
+    _ = release(0, multiple: true, of: session)
     holds[session.rawValue] = nil
   }
 
-  @discardableResult
-  private mutating func release(_ session: SessionID, upTo tag: UInt64) -> [Int] {
-    guard holds[session.rawValue] != nil else { return [] }
-    let released = holds.update(session.rawValue, initial: HeldTags()) { $0.remove(upTo: tag) }
-    for counter in released { counters[counter].held -= 1 }
-    return released
+  /// Returns the counter of the last hold that it ends.
+  private mutating func release(_ tag: UInt64, multiple: Bool, of session: SessionID) -> Int? {
+    var last: Int?
+    while let counter = holds.update(
+      session.rawValue, initial: OpenNumbers(), { $0.close(tag, multiple: multiple) })
+    {
+      counters[counter].held -= 1
+      last = counter
+    }
+    return last
   }
 }
 

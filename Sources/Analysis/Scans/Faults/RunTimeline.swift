@@ -1,3 +1,4 @@
+package import Checkers
 package import Environment
 package import Harness
 package import Operations

@@ -64,7 +64,7 @@ package struct SuiteReport: Hashable, Sendable {
     measure(.whole(name), of: queue)
   }
 
-  mutating func fail(_ checker: any Checker.Type, _ failure: CheckerFailure) {
+  mutating func fail(_ checker: any CheckerIdentity.Type, _ failure: CheckerFailure) {
     let reason = "checker \(checker.name) failed: \(failure.reason)"
     let findings = queues.flatMap { queue in
       checker.guarantees.filter { $0.applies(to: queue) }.map {

@@ -81,18 +81,23 @@ package struct ConfirmTrace: Sendable {
   private var unfinished: [MessageID: Missing] = [:]
   /// Open takes; their messages need no ack.
   private var takes: Set<OperationID> = []
-  private var held: [SessionID: HeldTags] = [:]
+  private var held: [SessionID: OpenNumbers<Int>] = [:]
   private var bin = 0
-  private var census: ConfirmCensus
+  private var builder: RecordBuilder
   /// The indeterminate publishes, which the broker may still confirm.
   private var overdue: [MessageID: Publish] = [:]
   private var countedLate = 0
 
-  /// A trace of nothing; `boundaries` are in order.
-  package init(queues: [QueueDescription], boundaries: [Instant] = []) {
+  /// A trace of nothing; `boundaries` are in order. It knows the late confirms of `clients`.
+  package init(
+    queues: [QueueDescription], clients: [ClientDescription] = [], boundaries: [Instant] = []
+  ) {
     self.queues = queues.map { Queue(queue: $0.id) }
     self.boundaries = boundaries
-    census = ConfirmCensus(queues: queues)
+    builder = RecordBuilder(
+      header: HistoryHeader(
+        name: "", seed: 0, system: "", originUnixNanoseconds: 0, nodes: [], queues: queues,
+        clients: clients))
     hasDeadLetters = queues.map { $0.deadLetters != nil }
     places = Dictionary(
       queues.enumerated().map { ($1.id, $0) }, uniquingKeysWith: { first, _ in first })
@@ -140,9 +145,9 @@ package struct ConfirmTrace: Sendable {
     case .sessionLost(let session, _): held[session] = nil
     default: break
     }
-    census.observe(event)
-    while countedLate < census.late.count {
-      let late = census.late[countedLate]
+    builder.observe(event)
+    while countedLate < builder.record.lateConfirms.count {
+      let late = builder.record.lateConfirms[countedLate]
       countedLate += 1
       if let publish = overdue.removeValue(forKey: late.message) { confirm(publish, at: late.at) }
     }
@@ -199,15 +204,15 @@ package struct ConfirmTrace: Sendable {
     record(isTaken ? .finished : .unacked, of: message)
     if isTaken || message == .foreign { return }
     let packed = Int(message.client.rawValue) << 32 | Int(message.sequence)
-    _ = held[receipt.session, default: HeldTags()].add(receipt.tag, packed)
+    held[receipt.session, default: OpenNumbers()].add(receipt.tag, packed)
   }
 
   private mutating func settle(_ settlement: Settlement) {
     var settled: [Int] = []
-    if settlement.multiple {
-      settled = held[settlement.session]?.remove(upTo: settlement.tag) ?? []
-    } else if let packed = held[settlement.session]?.remove(settlement.tag) {
-      settled = [packed]
+    while let packed = held[settlement.session]?.close(
+      settlement.tag, multiple: settlement.multiple)
+    {
+      settled.append(packed)
     }
     guard settlement.kind.isFinal else { return }
     for packed in settled {

@@ -1,3 +1,4 @@
+import Checkers
 package import Environment
 package import Operations
 
@@ -65,7 +66,7 @@ package struct OperationTrace: Sendable {
   private var publishes: [MessageID: Place] = [:]
   private var received: Set<MessageID> = []
   private var sessions: [SessionID: Int] = [:]
-  private var held: [SessionID: HeldTags] = [:]
+  private var held: [SessionID: OpenNumbers<Int>] = [:]
 
   /// A trace of nothing.
   package init(clients: [ClientDescription]) {
@@ -151,15 +152,12 @@ package struct OperationTrace: Sendable {
     clients[place.client][place.operation].fate = isFirst ? fate : .again
     if place.isTake { return }
     let value = place.client << 32 | place.operation
-    _ = held[receipt.session, default: HeldTags()].add(receipt.tag, value)
+    held[receipt.session, default: OpenNumbers()].add(receipt.tag, value)
   }
 
   private mutating func settle(_ settlement: Settlement, at instant: Instant) {
-    let settled =
-      settlement.multiple
-      ? held[settlement.session]?.remove(upTo: settlement.tag)
-      : held[settlement.session]?.remove(settlement.tag).map { [$0] }
-    for value in settled ?? [] {
+    while let value = held[settlement.session]?.close(settlement.tag, multiple: settlement.multiple)
+    {
       let (client, operation) = (value >> 32, value & 0xFFFF_FFFF)
       clients[client][operation].to = instant
       if clients[client][operation].fate == .again { continue }

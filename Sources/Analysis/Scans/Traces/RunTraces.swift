@@ -29,7 +29,7 @@ package struct RunTraces: Sendable {
     self.clients = clients
     operations = OperationTrace(clients: clients)
     series = RunSeries(queues: queues)
-    confirms = ConfirmTrace(queues: queues, boundaries: boundaries)
+    confirms = ConfirmTrace(queues: queues, clients: clients, boundaries: boundaries)
     self.stories = stories
   }
 

@@ -15,7 +15,7 @@ extension LostMessages {
     if isLossy {
       let directory = RunDirectory(existing: run.identity.directory)
       guard let reader = try? HistoryFile.open(directory.history) else { return }
-      var trace = ConfirmTrace(queues: reader.header.queues)
+      var trace = ConfirmTrace(queues: reader.header.queues, clients: reader.header.clients)
       guard (try? reader.forEach { trace.observe($0) }) != nil else { return }
       confirms = trace
     }

@@ -54,6 +54,8 @@ package struct AvailabilitySummary: Hashable, Sendable {
   package var longestWithoutKept: MeasureValue
   /// By fault that restores something, in the order of the history.
   package var recoveries: [Recovery]
+  /// For how long an outage was observed that had not ended with the history.
+  package var unfinished: Duration?
 
   /// A summary.
   package init(

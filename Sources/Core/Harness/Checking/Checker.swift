@@ -1,15 +1,19 @@
 public import Environment
 public import Operations
 
-/// Judges some guarantees by reading a history once, event by event.
-///
-/// A checker is a value without clock, file or randomness. One that throws yields `unknown` with
-/// the reason for every guarantee that it judges.
-public protocol Checker: Sendable {
+/// What every checker states about itself. A checker of your own adopts `Checker`.
+public protocol CheckerIdentity: SendableMetatype {
   /// The name on the command line and in reports.
   static var name: String { get }
   /// The guarantees that it judges.
   static var guarantees: [Guarantee] { get }
+}
+
+/// Judges some guarantees by reading a history once, event by event.
+///
+/// A checker is a value without clock, file or randomness. One that throws yields `unknown` with
+/// the reason for every guarantee that it judges.
+public protocol Checker: CheckerIdentity, Sendable {
   /// A checker for one history.
   init(header: HistoryHeader, criteria: Criteria)
   /// Takes the next event of the history; the order of calls is the order of the history.

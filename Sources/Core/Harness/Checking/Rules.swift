@@ -14,6 +14,10 @@ package enum RulesVersion: Int, Comparable, Sendable {
   /// Every queue is checked against one specification, and claims hold where no failure reached.
   case specification = 6
 
+  /// A release is one instant, a fault excuses only the channels that it reached, and an outage
+  /// lasts until the next confirm.
+  case signs = 7
+
   package static let current = specification
 
   package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
@@ -60,6 +64,9 @@ package struct Rules: Hashable, Sendable {
   package var countsUndecidedCopies = true
 
   // Liveness
+
+  /// An outage lasts until the next confirm, however rarely publishers try.
+  package var outagesNeedConfirm = false
   /// A backlog that still shrinks at the deadline is no violation.
   package var followsDrainProgress = true
   package var expectsNacksPerQueue = true

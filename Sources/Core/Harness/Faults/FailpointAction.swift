@@ -44,9 +44,9 @@ extension FaultEvidence {
 
   /// Whether a failpoint's caller was part of a client's connection, which it records as one of
   /// `connections`.
-  var isOfClient: Bool { figure(.connections) == 1 }
+  package var isOfClient: Bool { figure(.connections) == 1 }
 
   /// Whether all classic and mirrored queues outlived a failpoint's caller, so that it records none
   /// as `affected`.
-  var sparesClassicQueues: Bool { figure(.affected) == 0 }
+  package var sparesClassicQueues: Bool { figure(.affected) == 0 }
 }

@@ -162,7 +162,7 @@ struct StreamModel {
   }
 
   /// A message counts as 1,000 bytes.
-  func check(by checkers: [any Checker.Type] = [StreamChecker.self]) -> SuiteReport {
+  func check(by checkers: [any CheckerIdentity.Type] = [StreamChecker.self]) -> SuiteReport {
     var criteria = Criteria(minimumConfirmed: 0, unavailabilityBound: .seconds(60))
     criteria.allowances = [QueueAllowance(queue: Self.queue)]
     criteria.allowances[0].retention = StreamRetention(plan, largestBody: 488)

@@ -1,4 +1,4 @@
-import Operations
+package import Operations
 
 /// What a fault, or a failure that nobody planned, does to a cluster.
 package enum FaultEffect: String, Hashable, Sendable, CaseIterable {
@@ -66,7 +66,7 @@ extension FaultKind {
   }
 
   /// The queue types that one of its effects reaches; empty for all.
-  func queueTypes(reachedBy effect: FaultEffect) -> [QueueKind] {
+  package func queueTypes(reachedBy effect: FaultEffect) -> [QueueKind] {
     if has(.changesMembers) { return [.quorum, .stream] }
     // The caller may be the only process of a classic queue.
     if self == .crashAtCall { return [] }

@@ -1,5 +1,5 @@
 /// How badly a `slow-links` step impairs its links.
-enum LinkImpairment: Hashable, Sendable {
+package enum LinkImpairment: Hashable, Sendable {
   /// No client or peer times out.
   case mild
   /// Calls may time out, but the nodes stay connected.

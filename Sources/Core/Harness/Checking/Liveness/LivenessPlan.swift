@@ -1,4 +1,4 @@
-import Operations
+package import Operations
 
 /// What the liveness checkers need to know of a plan: the cluster, the queues and the deadlines.
 package struct LivenessPlan: Hashable, Sendable {
@@ -8,11 +8,11 @@ package struct LivenessPlan: Hashable, Sendable {
   package let cluster: ClusterPlan
   package let queues: [QueuePlan]
   /// For each `heal` that names a step, that step.
-  let healedSteps: [FaultID: FaultID]
+  package let healedSteps: [FaultID: FaultID]
   /// By `slow-links` step.
-  let linkImpairments: [FaultID: LinkImpairment]
+  package let linkImpairments: [FaultID: LinkImpairment]
   /// What the simulator does during the load, outside the schedule.
-  private(set) var unrecordedEffects: [FaultEffect] = []
+  package private(set) var unrecordedEffects: [FaultEffect] = []
   /// The longest time that a consumer takes to process a message.
   package private(set) var processingTime = Duration.zero
 

@@ -1,0 +1,136 @@
+package import Environment
+package import Harness
+package import Operations
+
+/// Derives the `FaultEffects` of a history from its faults and from the polls of its nodes.
+package struct FaultEffectTracker: Sendable {
+  private let plan: LivenessPlan
+  private let nodeCount: Int
+  private var planned: PlannedIncidents
+  private var observed: ObservedIncidents
+  private var unrecorded: [Incident] = []
+  private var mirrors: MirrorTracker?
+
+  /// Without a plan, it assumes RabbitMQ's default net tick time and partition handling.
+  package init(header: HistoryHeader, plan: LivenessPlan?, followsMirrors: Bool = false) {
+    if followsMirrors { mirrors = MirrorTracker(header: header) }
+    nodeCount = header.nodes.count
+    self.plan = plan ?? LivenessPlan(assumingNodes: nodeCount)
+    planned = PlannedIncidents(self.plan)
+    observed = ObservedIncidents(header: header, netTick: self.plan.cluster.netTick)
+  }
+
+  /// Takes the next event, and returns whether it can have changed the effects.
+  @discardableResult
+  @inlinable @inline(__always)
+  package mutating func observe(_ event: TimedEvent) -> Bool {
+    switch event.event {
+    case .fault, .broker, .phase: observeCluster(event)
+    default: false
+    }
+  }
+
+  package mutating func observe(_ events: Span<TimedEvent>) {
+    for place in events.indices { observe(events[place]) }
+  }
+
+  @usableFromInline
+  package mutating func observeCluster(_ event: TimedEvent) -> Bool {
+    switch event.event {
+    case .fault(let fault): planned.observe(fault, at: event.at)
+    case .broker(let seen) where seen.kind != .queueOperation && seen.kind != .logged:
+      observed.observe(seen, at: event.at, planned: FaultEffects(planned.incidents))
+      planned.isPolled = observed.isPolled
+    case .phase(.load): unrecorded = plan.unrecordedEffects.map { Incident($0, from: event.at) }
+    case .phase(.recovery):
+      let aftermath = PlannedIncidents.settlingTime * 2 + plan.cluster.netTick
+      for place in unrecorded.indices {
+        unrecorded[place].end(at: event.at, settlingFor: aftermath)
+      }
+    case .phase(.drain): planned.beginDrain(at: event.at)
+    default: return false
+    }
+    mirrors?.observe(event, planned: planned.incidents, observed: observed)
+    return true
+  }
+
+  /// The documented causes of loss in mirrored queues; nil unless it `followsMirrors`.
+  package var mirrorFailures: [MirrorFailure]? {
+    guard let mirrors else { return nil }
+    let cuts = FaultEffects(planned.incidents + unrecorded).only([.linkCut, .unrecordedCut])
+      .incidents.filter { !isPolled || mayDisconnect($0) }
+    var partitions: [MirrorFailure] = []
+    for cut in observed.partitions(including: cuts).sorted(by: { $0.from < $1.from }) {
+      // Polls show it if the nodes notice a cut only after its end.
+      let end = isPolled ? cut.ended + PlannedIncidents.settlingTime : cut.settled
+      if let last = partitions.last?.lastPublish, cut.from <= last {
+        partitions[partitions.count - 1].lastPublish = max(last, end)
+      } else {
+        partitions.append(MirrorFailure(.partition, of: nil, from: cut.from, lastPublish: end))
+      }
+    }
+    return partitions + mirrors.failures
+  }
+
+  /// Nodes bear silence for most of a net tick. A reset disconnects them at once.
+  private func mayDisconnect(_ cut: Incident) -> Bool {
+    let isReset = cut.verified.map { $0.lowerBound == $0.upperBound } ?? false
+    return isReset || cut.ended >= cut.from + plan.cluster.netTick / 2
+  }
+
+  /// Whether the history shows what the nodes did. If not, any of them may have failed unseen.
+  package var isPolled: Bool { observed.isPolled }
+
+  /// The scope of a queue that clients reach from `peers`, or from any node. A classic queue lives
+  /// on its leader alone.
+  package func scope(of queue: QueueDescription, from peers: [NodeID]? = nil) -> EffectScope {
+    let nodes = queue.kind == .plain ? observed.homes[queue.id] ?? [] : []
+    return EffectScope(type: queue.kind, queue: queue.id, nodes: nodes, peers: peers)
+  }
+
+  /// The failures that can restart a classic or mirrored queue, or part it from its consumers. The
+  /// loss of a node that never led it is none.
+  package func failovers(of queue: QueueDescription, among effects: FaultEffects) -> FaultEffects {
+    let leaders = observed.homes[queue.id] ?? []
+    return effects.only(
+      .failures, in: EffectScope(type: queue.kind, queue: queue.id, nodes: leaders))
+  }
+
+  /// When the last of these effects had settled, as far as the history has come.
+  package func settled(_ effects: [FaultEffect], in scope: EffectScope = .cluster) -> Instant {
+    [planned.incidents, observed.incidents, unrecorded].joined().lazy
+      .filter { effects.contains($0.effect) && scope.includes($0) }.map(\.settled).max() ?? .always
+  }
+
+  package var effects: FaultEffects { effects(observing: observed.incidents) }
+
+  /// The effects without the split that Mnesia keeps under `ignore` once the links are back.
+  package var effectsOnLinks: FaultEffects {
+    isPolled && plan.cluster.partitionHandling == .ignore
+      ? effects(observing: observed.endingAtReports) : effects
+  }
+
+  /// The disturbances as narrowly as the polls allow, to tell which failure preceded a loss.
+  package var narrowDisturbances: FaultEffects {
+    var narrow = effects(observing: observed.attributed).only(.disturbances)
+    for (index, incident) in narrow.incidents.enumerated() where isPolled {
+      // Once a node or a leader is back, the queue has requeued what its consumers held.
+      guard [.nodeStopped, .leaderMoved].contains(incident.effect) else { continue }
+      narrow.incidents[index].settled = min(incident.settled, incident.ended + .seconds(1))
+    }
+    return narrow
+  }
+
+  private func effects(observing seen: [Incident]) -> FaultEffects {
+    var all = planned.incidents + seen + unrecorded
+    all += all.compactMap(minorityFailures(among: all).restart)
+    let isOnEveryNode = plan.queues.allSatisfy { $0.groupSize == 0 || $0.groupSize >= nodeCount }
+    guard isOnEveryNode, !planned.hasChangedMembers else { return FaultEffects(all) }
+    return FaultEffects(all.flatMap(minorityFailures(among: all).splitAtFailover))
+  }
+
+  private func minorityFailures(among incidents: [Incident]) -> MinorityFailures {
+    MinorityFailures(
+      incidents, in: plan.cluster, nodeCount: nodeCount, mirroredTerms: observed.mirroredTerms)
+  }
+}
