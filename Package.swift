@@ -308,8 +308,8 @@ let targets: [Target] = [
     .pure, "Sources/Analysis/Judging",
     [
       "Environment", "CanonicalJSON", "Operations", "Features", "HistoryFormats", "Harness",
-      "SystemControl", "Configurations", "Applications", "Checkers", "Linearizability",
-      "Statistics", "Scans",
+      "SystemControl", "Configurations", "Applications", "Record", "Checkers",
+      "Linearizability", "Statistics", "Scans",
     ], optimized: false),
   module(
     .shell, "Sources/Analysis/Report",
@@ -410,8 +410,8 @@ let targets: [Target] = [
       "Environment", "Locks", "Digests", "CanonicalJSON", "Operations", "Features",
       "HistoryFormats", "Harness",
       "Coverage", "Scenarios", "Workloads", "Hosts", "RemoteHosts", "Systems", "Clients",
-      "Simulator", "Store", "Judging", "Report", "Capabilities", "Program", "Planning", "RunFiles",
-      "Execution", "Evidence", "Requests", "Generation",
+      "Simulator", "Store", "Checkers", "Judging", "Report", "Capabilities", "Program", "Planning",
+      "RunFiles", "Execution", "Evidence", "Requests", "Generation",
     ], optimized: false),
   module(
     .shell, "Sources/App/BugReports",
@@ -682,7 +682,7 @@ let targets: [Target] = [
       "Workloads",
       "AMQP", "AMQPServer", "Hosts", "Raft", "Mirroring", "Broker", "Simulator", "Scans", "Judging",
       "Capabilities", "Planning", "Execution", "Generation", "Store", "RunFiles", "TestSupport",
-      "TestNeeds",
+      "CheckerModels", "TestNeeds",
     ], optimized: true),
   tests(
     .unit, "Tests/App/NightlyTests",

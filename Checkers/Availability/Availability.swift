@@ -45,7 +45,9 @@ package struct Availability: RecordChecker {
       }
     }
     var doubt = doubts.first.map { "\(doubts.count, "outage") exceeded the limit, but \($0)" }
-    if let outage = side.unfinished, doubt == nil, !mayBeFull(queue, during: outage) {
+    if let outage = side.unfinished, doubt == nil, !mayBeFull(queue, during: outage),
+      mayExceed(limit, outage, in: queue)
+    {
       doubt = "the queue had not recovered from the outage that began at \(outage.from.text)"
     }
     if untested == nil, doubt == nil, side.longestLoad <= limit {
@@ -61,6 +63,11 @@ package struct Availability: RecordChecker {
         Exercise(.offeredPublishes, side.offered),
         Exercise(.offeredMilliseconds, Int(side.totalLoad.nanoseconds / 1_000_000)),
       ], untested: untested, doubt: doubt)
+  }
+
+  /// An unfinished outage was over by the time that its queue was drained.
+  private func mayExceed(_ length: Duration, _ outage: Outage, in queue: QueueRecord) -> Bool {
+    queue.proofs.last.map { $0.instant - outage.from > length } ?? true
   }
 
   private func mayBeFull(_ queue: QueueRecord, during outage: Outage) -> Bool {
@@ -93,7 +100,11 @@ package struct Availability: RecordChecker {
             shared.lag.doubt(from: repair.began, to: repair.began + $0, unseen: $0)
           })
       })
-    summary.unfinished = side.unfinished?.length
+    if let outage = side.unfinished, record.criteria.rules.outagesNeedConfirm,
+      !mayBeFull(queue, during: outage), mayExceed(side.longest?.length ?? .zero, outage, in: queue)
+    {
+      summary.unfinished = outage.length
+    }
     return summary
   }
 

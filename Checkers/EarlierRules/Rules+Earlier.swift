@@ -7,6 +7,15 @@ extension Rules {
   package init(_ version: RulesVersion) {
     self.init()
     self.version = version
+    if version < .signs {
+      specificationCoversFindings = false
+      faultsReachChannels = false
+      releasesAreInstants = false
+      outagesNeedConfirm = false
+      countsDeliveredLetters = false
+      countsInternalErrors = false
+      restartsKeepMessages = false
+    }
     if version < .specification {
       claimsOutsideFailures = false
       allowsLateReads = false

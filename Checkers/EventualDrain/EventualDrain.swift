@@ -37,7 +37,12 @@ package struct EventualDrain: RecordChecker {
       untested = "the queue had no consumers"
     case let last? where last.event.isLeftOpen == nil:
       doubt = "the queue was not confirmed empty, and the polled nodes were not recorded"
-    case let last? where last.event.isLeftOpen == true: doubt = last.event.displayDetail
+    case let last? where last.event.isLeftOpen == true:
+      if let outage = outage(of: place, until: last) {
+        violations.add(outage)
+      } else {
+        doubt = last.event.displayDetail
+      }
     case let last? where wasShrinking(place, at: last.at):
       doubt =
         "the backlog was still shrinking when the drain ended after "
@@ -58,6 +63,26 @@ package struct EventualDrain: RecordChecker {
       .eventualDrain, of: queue.id, violations, confirmed: record.messageCount(of: place),
       exercises: (queue.confirmed > 0 ? counts : counts.reversed())
         + [Exercise(.drainAttempts, queue.drainAttempts.count)], untested: untested, doubt: doubt)
+  }
+
+  /// A queue that cannot count its messages may be empty, but not if it has also served nobody for
+  /// long in a healthy cluster.
+  private func outage(of place: Int, until last: QueueRecord.DrainAttempt) -> Witness? {
+    let (queue, description) = (record.queues[place], record.header.queues[place])
+    guard record.criteria.rules.outagesNeedConfirm, last.event.emptiness?.isWell == true,
+      let outage = queue.availability.sides[0].unfinished
+    else { return nil }
+    let faults = shared.effects.only(.disturbances + [.publishersBlocked]).withoutElections
+    let lastDelivery = queue.holds.last.map { record.holds[Int($0)].receivedAt.instant } ?? .always
+    let from = faults.incidents.map(\.settled).reduce(max(outage.from, lastDelivery), max)
+    let plan = record.criteria.liveness ?? LivenessPlan(assumingNodes: record.header.nodes.count)
+    guard from < last.at, last.at - from > plan.progressDeadline else { return nil }
+    var witness = Witness(
+      from: from, to: last.at,
+      text: "\(description.name) served nobody in a healthy cluster: no confirm or delivery for "
+        + "\((last.at - from).roundedText) from \(from.text); \(last.event.displayDetail)")
+    witness.symptom = .noConfirms
+    return witness
   }
 
   private func doubt(about proof: QueueRecord.DrainAttempt, of place: Int) -> String? {

@@ -59,10 +59,13 @@ struct LedgerFindings {
   }
 
   private func integrity(_ reach: FailureReach) -> Finding {
-    finding(
+    // Nobody consumes a delay queue, whose messages arrive as dead letters.
+    let hasOnlyLetters = totals.deliveries == 0 && record.criteria.rules.countsDeliveredLetters
+    let deliveries = hasOnlyLetters ? totals.lettersOut : totals.deliveries
+    return finding(
       .integrity, located(.integrity, ledger.integrity, reach),
-      untested: totals.deliveries > 0 ? nil : "nothing was delivered",
-      exercises: [Exercise(.deliveries, totals.deliveries)])
+      untested: deliveries > 0 ? nil : "nothing was delivered",
+      exercises: [Exercise(.deliveries, deliveries)])
   }
 
   private func flaggedRedelivery(_ place: Int, _ reach: FailureReach) -> Finding {
@@ -154,8 +157,14 @@ struct LedgerFindings {
     let isExposed =
       record.index.receivesDeadLetters(queue.id) || guarantee == .exclusiveHold
       || record.criteria.consumerTimeouts[queue.id] != nil
-    let failures =
+    var failures =
       isExposed ? reach.effects(on: queue).only(.disturbances) : reach.failures(of: queue)
+    if guarantee == .noResurrection, queue.kind == .plain, !isExposed,
+      record.criteria.rules.faultsReachChannels
+    {
+      // `Repetitions` has excused the acks that a partition reached, and none restarts the queue.
+      failures.incidents.removeAll { $0.effect == .linkCut }
+    }
     var log = log
     for (place, witness) in log.witnesses.enumerated() {
       guard let number = witness.message.flatMap(record.number) else { continue }

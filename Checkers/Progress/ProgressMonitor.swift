@@ -366,6 +366,8 @@ struct ProgressMonitor: Sendable {
     let text =
       ": client \(who.id) of \(queue.plan.name) on \(who.node) \(detail), "
       + "for \((to - from).roundedText) from \(from.text) (healthy nodes: \(healthy))"
-    return Stall(queue: client.queue, witness: Witness(symptom, text, from: from, to: to))
+    var witness = Witness(symptom, text, from: from, to: to)
+    witness.client = who.id
+    return Stall(queue: client.queue, witness: witness)
   }
 }

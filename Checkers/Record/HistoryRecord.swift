@@ -74,7 +74,8 @@ package struct HistoryRecord: Sendable {
     routes = DeadLetterRoutes(index)
     self.criteria = criteria
     queues = header.queues.map { QueueRecord($0, in: header, criteria: criteria) }
-    faults = FaultEffectTracker(header: header, plan: criteria.liveness, followsMirrors: true)
+    faults = FaultEffectTracker(
+      header: header, plan: criteria.liveness, followingMirrorsBy: criteria.rules)
     disturbance = BrokerDisturbance(rules: criteria.rules)
   }
 

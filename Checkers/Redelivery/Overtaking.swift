@@ -12,8 +12,8 @@ struct Overtaker: Sendable {
   var hidden: Int
   /// How many were overtaken at least.
   var overtaken = 0
-  /// One of those that its own channel had given back before it asked.
-  var passedOver: ReadySpans.PassedOver?
+  /// The index of one in `ReadySpans.passedOver`; -1 for none.
+  var passedOver: Int32 = -1
 }
 
 /// Counts for each delivery how many messages were surely before it in the queue and surely ready

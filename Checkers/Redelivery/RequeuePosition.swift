@@ -85,7 +85,8 @@ struct RequeuePosition: Sendable {
     func brought(_ passed: ReadySpans.PassedOver) -> Int32 {
       record.requests[Int(passed.back.request)].hold
     }
-    var passed = all.filter { passed in
+    var passed = all.indices.filter { index in
+      let passed = all[index]
       guard brought(passed) >= 0 else { return false }
       let delivery = record.holds[Int(brought(passed))]
       guard delivery.message >= 0 else { return false }
@@ -95,14 +96,14 @@ struct RequeuePosition: Sendable {
           < record.messages[Int(delivery.message)].invokedAt
     }
     if passed.isEmpty { return }
-    passed.sort { brought($0) < brought($1) }
-    let deliveries = passed.map { Int64(brought($0)) }
+    passed.sort { brought(all[$0]) < brought(all[$1]) }
+    let deliveries = passed.map { Int64(brought(all[$0])) }
     for place in overtakers.indices {
       let first = lowerBound(deliveries, Int64(overtakers[place].delivery))
       let end = lowerBound(deliveries, Int64(overtakers[place].delivery) + 1)
       guard first < end else { continue }
       overtakers[place].overtaken += end - first
-      overtakers[place].passedOver = passed[first]
+      overtakers[place].passedOver = Int32(passed[first])
     }
   }
 
@@ -141,7 +142,7 @@ struct RequeuePosition: Sendable {
     let sorted = overtakers.sorted { $0.received < $1.received }
     for overtaker in sorted {
       most = max(most, overtaker.overtaken)
-      if overtaker.passedOver != nil { overtaken += 1 }
+      if overtaker.passedOver >= 0 { overtaken += 1 }
       violations.add(
         violations.hasRoom ? record.witness(overtaker, spans, policy) : nil)
     }
@@ -200,7 +201,8 @@ extension HistoryRecord {
       text +=
         "\(overtaken.message), which was ahead of it and definitely ready from "
         + "\(self.text(other.from)) to \(self.text(other.to))"
-    } else if let passed = overtaker.passedOver {
+    } else if overtaker.passedOver >= 0 {
+      let passed = spans.passedOver[Int(overtaker.passedOver)]
       overtaken = messages[Int(passed.message)]
       let back = holds[Int(passed.back.hold)]
       text +=

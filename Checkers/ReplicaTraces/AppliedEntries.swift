@@ -11,6 +11,7 @@ struct AppliedEntries: Sendable {
 
   private var events: [String: [RaftEvent]] = [:]
   private var recordsEvents = false
+  private(set) var blindSpots = BlindSpots()
 
   init(_ traces: ReplicaTraces) {
     for (node, bytes) in traces.files {
@@ -24,6 +25,7 @@ struct AppliedEntries: Sendable {
       }
       for (queue, event) in reader.events { events[queue, default: []].append(event) }
       recordsEvents = recordsEvents || reader.recordsEvents
+      blindSpots.add(reader.blindSpots)
       gap = gap ?? reader.gapAtEnd.map { "the trace of \(node) \($0)" }
     }
   }
@@ -87,6 +89,7 @@ private struct TraceReader {
   private var ledTerms: [Int: Int] = [:]
   private(set) var events: [(queue: String, event: RaftEvent)] = []
   private(set) var recordsEvents = false
+  private(set) var blindSpots = BlindSpots()
   private var gap: String?
 
   init(node: NodeID) { self.node = node }
@@ -118,6 +121,10 @@ private struct TraceReader {
     case "queue" where fields.count == 5:
       queues.append(QualifiedName.of(fields[4].text, in: fields[3].text))
     case "raft": readEvent(fields)
+    case "hooks" where fields.count == 4:
+      let missing = fields[2].text.split(separator: ",").filter { $0.first == "-" }
+      blindSpots.add(BlindSpots(functions: missing.map { String($0.dropFirst()) }))
+    case "unread" where fields.count == 4: blindSpots.add(BlindSpots(messages: [fields[2].text]))
     case "end": position = .atEnd
     case "gap": return note(gap: "lacks an entry that could not be decoded")
     default: position = .afterMalformedLine
@@ -136,8 +143,8 @@ private struct TraceReader {
 
   private mutating func readMarker(_ text: String) {
     switch text {
-    case "stoat-trace\t1", "stoat-trace\t2":
-      recordsEvents = text.last == "2"
+    case "stoat-trace\t1", "stoat-trace\t2", "stoat-trace\t3":
+      recordsEvents = text.last != "1"
       ledTerms = [:]
       position = .inSection
       nextNumber = 0

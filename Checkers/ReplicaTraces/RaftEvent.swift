@@ -27,7 +27,7 @@ struct RaftEvent: Sendable {
   }
 
   /// A request for a vote or a pre-vote.
-  struct RequestRecord: Sendable {
+  struct Request: Sendable {
     let candidate: String
     let term: Int
     let last: Position
@@ -65,10 +65,10 @@ struct RaftEvent: Sendable {
     details = fields[10].split(separator: UInt8(ascii: ",")).map(\.text)
   }
 
-  var request: RequestRecord? {
+  var request: Request? {
     let numbers = details.dropFirst().compactMap { Int($0) }
     guard kind == .preVoteRequest || kind == .voteRequest, numbers.count == 3 else { return nil }
-    return RequestRecord(
+    return Request(
       candidate: details[0], term: numbers[0], last: Position(index: numbers[1], term: numbers[2]))
   }
 

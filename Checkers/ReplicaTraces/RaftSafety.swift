@@ -131,7 +131,7 @@ struct RaftSafety {
   }
 
   private mutating func checkVotes(of replica: [RaftEvent], hasLostData: (RaftEvent) -> Bool) {
-    var vote: RaftEvent.RequestRecord?
+    var vote: RaftEvent.Request?
     for (before, event) in zip(replica, replica.dropFirst()) {
       if event.kind == .recover, hasLostData(event) {
         vote = nil
@@ -146,7 +146,7 @@ struct RaftSafety {
         if let vote, vote.term == event.term, vote.candidate != event.vote {
           add(.doubleVote, event, "led term \(vote.term), after voting for \(vote.candidate)")
         }
-        vote = RaftEvent.RequestRecord(candidate: event.vote, term: event.term, last: event.last)
+        vote = RaftEvent.Request(candidate: event.vote, term: event.term, last: event.last)
       } else if event.kind == .voted, event.vote.isEmpty {
         add(.forgottenVote, event, "voted in term \(event.term), and did not record it")
       } else if event.kind == .voted, event.vote == "\(event.node)" {

@@ -35,7 +35,7 @@ struct RaftSituations {
   }
 
   /// A request that the voter had to decide by the logs, because its term was not too old.
-  private func request(where matches: (RaftEvent.RequestRecord, RaftEvent) -> Bool) -> String? {
+  private func request(where matches: (RaftEvent.Request, RaftEvent) -> Bool) -> String? {
     for voter in trace.events {
       guard let request = voter.request, request.term >= voter.term, matches(request, voter) else {
         continue

@@ -43,13 +43,14 @@ package struct StateMachineSafety: RecordChecker {
       }.map { "the trace of \($0.node) has no entry of its replica" }
       let replicas = comparisons.map(\.replicaCount).max() ?? 0
       let lacksEvents = replicas > 1 && applied.lacksEvents(of: queue.name)
-      let blind = lacksEvents ? "the traces lack elections or commits" : nil
+      let unseen = applied.blindSpots.reason
+      let blind = lacksEvents && unseen == nil ? "the traces lack elections or commits" : nil
       let doubt = applied.gap ?? (applied.isEmpty ? "the traces have no entry" : untraced ?? blind)
       report.findings.append(
         vacuity.finding(
           .stateMachineSafety, of: queue.id, log, confirmed: .max,
           exercises: doubt == nil ? [Exercise(.countedReplicas, replicas)] : [],
-          untested: doubt == nil && compared == 0 ? "no entry was applied twice" : nil,
+          untested: doubt != nil ? nil : compared == 0 ? "no entry was applied twice" : unseen,
           doubt: doubt))
     }
     return report
@@ -67,7 +68,7 @@ package struct StateMachineSafety: RecordChecker {
     let safety = RaftSafety(events, in: applied.raftTrace(of: queue.name)) { event in
       restarts.contains { $0.node == event.node && $0.unixMilliseconds <= event.unixMilliseconds }
     }
-    return safety.violations.map { violation in
+    return safety.violations.filter { !applied.blindSpots.mayCause($0.failure) }.map { violation in
       let at = time(violation.event)
       var witness = Witness(
         from: at, to: at, text: WitnessText("in \(queue.name), \(violation.text)"))

@@ -141,6 +141,35 @@ struct BoundQueue: Sendable {
     return route
   }
 
+  /// Nil if the queue had an ordinary route for a message that it missed.
+  func trait(of message: RoutedMessage, _ stability: ClusterStability) -> RouteTrait? {
+    let end = message.end ?? message.start
+    if !isDurable, let since = subscriptions.last(where: { $0.start <= end })?.start,
+      stability.disturbances(in: since...end).contains(where: \.maySplit)
+    {
+      return .transientAfterPartition
+    }
+    let table = RoutingTable.bindings
+    let bound = table.indices.filter {
+      table[$0].matches.contains(message.route)
+        && lastChange(of: $0, until: message.start)?.isBound == true
+    }
+    /// Binding again changes nothing.
+    func since(_ binding: Int) -> Instant {
+      changes[binding].filter { $0.start <= message.start }.reversed().prefix(while: \.isBound)
+        .last?.start ?? .never
+    }
+    let isUnbound = bound.contains { own in
+      table.indices.contains { other in
+        other != own && table[other].isToRelay == table[own].isToRelay
+          && table[other].pattern.exchange == table[own].pattern.exchange
+          && table[other].pattern.key == table[own].pattern.key
+          && lastChange(of: other, until: end).map { !$0.isBound && $0.start >= since(own) } == true
+      }
+    }
+    return isUnbound ? .siblingUnbound : nil
+  }
+
   /// Whether a classic queue certainly kept its bindings, which go when it is deleted.
   private func survives(from start: Instant, to end: Instant, _ stability: ClusterStability) -> Bool
   {

@@ -163,6 +163,7 @@ struct RoutingAccount {
       : "was confirmed and did not reach \(queue.name(template))"
     var witness = message.witness(problem, to: audit)
     witness.message = .foreign
+    witness.routeTrait = queue.trait(of: message, stability)
     account.witnesses.append(witness)
   }
 }

@@ -184,6 +184,7 @@ package struct RoutingChecker: Checker {
         "was \(message.isReturned ? "returned" : "confirmed") and did not reach "
           + "\(queue.name(template)), which was bound by \(binding.pattern)"
           + (binding.isToRelay ? " through another exchange" : "") + " at \(since.text)", to: proof)
+      missing.routeTrait = queue.trait(of: message, stability)
       guard later.contains(where: \.failsNodes) else { return tally.misroutes.add(missing) }
       missing.message = .foreign
       tally.losses.add(missing, distinguishedBy: stability.powerLosses)

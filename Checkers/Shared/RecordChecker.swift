@@ -23,6 +23,7 @@ package final class Analyses {
   let lag: HarnessLag
   private let record: HistoryRecord
   private var ledgers: [QueueLedger]?
+  private var reports: [String: CheckerReport] = [:]
   private var specifications: [SpecificationResult?]?
 
   private(set) lazy var effects = record.faults.effects
@@ -37,6 +38,14 @@ package final class Analyses {
       if case .watched(let watch) = entry.event.event { lag.observe(watch, at: entry.event.at) }
     }
     (self.vacuity, self.lag) = (vacuity, lag)
+  }
+
+  /// What a checker finds.
+  package func report(of checker: any RecordChecker.Type) throws(CheckerFailure) -> CheckerReport {
+    if let known = reports[checker.name] { return known }
+    let report = try checker.check(record, self)
+    reports[checker.name] = report
+    return report
   }
 
   /// By queue: the outcome of its messages, and its duplicates.

@@ -20,6 +20,8 @@ struct Consumer {
     /// The latest instant at which the queue delivers one of them.
     var to: Int64
     var capacity: Int
+    /// How often it can happen.
+    var count = 1
     /// It takes back no delivery that arrived earlier.
     var receivedFrom = Int64.min
     /// The earliest instant of a delivery that nobody saw; `.max` if there can be none.

@@ -18,16 +18,22 @@ struct ConsumerTimeline {
 
   /// By delivery, for messages that were requeued or delivered again.
   private(set) var proofs: [Int32: Proof] = [:]
-  /// By delivery: an earlier one here, of a message that was published after its confirm.
+  /// By delivery: an earlier one here, of a message that was behind it in the queue.
   private(set) var overtakers: [Int32: Int32] = [:]
   /// The deliveries for which there was no credit.
   private(set) var excess: [Int32] = []
   private(set) var releases: [Consumer.Release] = []
+  /// Nil under earlier rules, and if a timeout can release single messages.
+  private(set) var points: ReleasePoints?
+  let failures: QueueFailures
+
   private let consumer: Consumer
   private let interruptions: [QueueFailures.Period]
   private var open = OpenHolds()
   /// The most messages that it can have held at once.
   private var mostOpen = 1
+  /// How many of them it held until its end.
+  private var kept = 0
   /// The session was open at the queue at this instant.
   private var aliveAt = Int64.min
   /// When it had credit for another delivery after the last.
@@ -35,27 +41,62 @@ struct ConsumerTimeline {
   /// When it sent the last ack that must have taken effect.
   private var lastAck = Int64.min
 
+  /// The most deliveries that it can hold at one instant without having seen them.
+  var mostUnseen: Int {
+    // A cancelled consumer's deliveries are in flight beside those of the next.
+    releases.reduce(consumer.isPushed ? max(0, mostOpen - kept) : 0) {
+      min(.unlimited, $0 + ($1.kind == .inFlight ? $1.capacity : 0))
+    }
+  }
+
+  /// The deliveries that had no credit unless an interruption released earlier ones, each with
+  /// where that must have been.
+  func releasesForCredit(in queue: RecordedQueue) -> [(delivery: Int32, points: ClosedRange<Int>)] {
+    guard consumer.requests.count == 1, failures.recoveries.isEmpty, !interruptions.isEmpty,
+      case let limit = Int(consumer.requests[0].prefetch), limit > 0
+    else { return [] }
+    return consumer.deliveries.enumerated().compactMap { place, number in
+      let arrival = queue[delivery: number].receivedAt
+      guard interruptions.contains(where: { $0.from <= arrival && arrival <= $0.to }) else {
+        return nil
+      }
+      let unsettled = (max(0, place - 4 * limit)..<place).filter {
+        queue[delivery: consumer.deliveries[$0]].endedAt > arrival
+      }
+      return unsettled.count < limit
+        ? nil : (number, (unsettled[unsettled.count - limit] + 1)...place)
+    }
+  }
+
   /// Raises `starts`, which are the earliest instants at which deliveries can take effect.
   init(of consumer: Consumer, in queue: RecordedQueue, starts: inout [Int64]) {
     self.consumer = consumer
-    interruptions = Self.interruptions(of: consumer, in: queue)
+    failures = queue.failures(of: consumer.session)
+    interruptions = Self.interruptions(of: consumer, in: queue, under: failures)
     if consumer.isPushed { datePushes(in: queue, &starts) } else { dateGets(in: queue, &starts) }
     findOvertakers(in: queue)
     proveByLaterAcks(in: queue)
     if consumer.isPushed { addPushReleases(in: queue, starts) } else { addGetReleases(in: queue) }
+    if queue.hasInstants, failures.consumerTimeout == nil,
+      releases.contains(where: { $0.from < .max })
+    {
+      points = ReleasePoints(of: consumer, in: queue, starts: starts)
+    }
   }
 
-  private static func interruptions(of consumer: Consumer, in queue: RecordedQueue)
+  private static func interruptions(
+    of consumer: Consumer, in queue: RecordedQueue, under failures: QueueFailures
+  )
     -> [QueueFailures
     .Period]
   {
     guard consumer.session >= 0 else { return [] }
     let session = queue.sessions[Int(consumer.session)]
-    let end = session.lostAt.map(queue.failures.deadline) ?? .max
-    var periods = queue.failures.interruptions.filter {
+    let end = session.lostAt.map(failures.deadline) ?? .max
+    var periods = failures.interruptions.filter {
       session.openedAt <= $0.to && $0.from <= end
     }
-    guard let timeout = queue.failures.consumerTimeout else { return periods }
+    guard let timeout = failures.consumerTimeout else { return periods }
     for number in consumer.deliveries {
       let delivery = queue[delivery: number]
       guard delivery.receivedAt + timeout <= delivery.endedAt else { continue }
@@ -66,7 +107,7 @@ struct ConsumerTimeline {
   }
 
   private mutating func datePushes(in queue: RecordedQueue, _ starts: inout [Int64]) {
-    var credit = Credit(of: consumer, under: queue.failures)
+    var credit = Credit(of: consumer, under: failures)
     var interruption = 0
     aliveAt = consumer.requests.first?.invokedAt ?? .min
     for number in consumer.deliveries {
@@ -91,7 +132,9 @@ struct ConsumerTimeline {
       }
       let mayBeReleased = interruption < interruptions.count && !queue.isAckedForGood(number)
       let release = mayBeReleased ? max(aliveAt, interruptions[interruption].from) : .max
-      open.insert(number, endingAt: min(delivery.endedAt, release))
+      open.insert(
+        number, endingAt: min(delivery.endedAt, release),
+        position: queue.hasInstants ? delivery.endPosition : 0)
     }
     let limit = credit.limit
     credit.advance(from: .min, to: .max, open: &open)
@@ -133,12 +176,12 @@ struct ConsumerTimeline {
 
   /// Ends the first open hold. A channel keeps its settlements in order unless the queue fails.
   private mutating func prove(
-    _ hold: (end: Int64, delivery: Int32), by proof: Proof, in queue: RecordedQueue
+    _ hold: OpenHolds.Entry, by proof: Proof, in queue: RecordedQueue
   ) {
     open.removeFirst()
     let delivery = queue[delivery: hold.delivery]
     guard !queue.isOnly(hold.delivery) || !delivery.isAcked, hold.end == delivery.endedAt,
-      !queue.failures.reaching.occur(between: hold.end, and: proof.at)
+      !failures.reaching.occur(between: hold.end, and: proof.at)
     else { return }
     proofs[hold.delivery] = proof
   }
@@ -152,7 +195,9 @@ struct ConsumerTimeline {
         next = number
         lastAck = max(lastAck, settledAt)
       } else if let next, case let later = queue[delivery: next].endedAt, settledAt <= later,
-        proofs[number] == nil, !queue.failures.reaching.occur(between: settledAt, and: later)
+        !queue.hasInstants
+          || queue[delivery: number].endPosition <= queue[delivery: next].endPosition,
+        proofs[number] == nil, !failures.reaching.occur(between: settledAt, and: later)
       {
         proofs[number] = Proof(at: .max, delivery: next)
       }
@@ -164,9 +209,19 @@ struct ConsumerTimeline {
       return
     }
     var newest = (publishedAt: Int64.min, delivery: Int32(-1))
+    // By publishing channel: the delivery of its latest message.
+    var latest: [Int32: Int32] = [:]
     for number in consumer.deliveries {
       let message = queue.message(of: number)
-      if message.confirmedAt < newest.publishedAt { overtakers[number] = newest.delivery }
+      if let channel = queue.channel(of: message),
+        let other = latest.updateValue(number, forKey: channel),
+        queue.message(of: other).operation > message.operation
+      {
+        (latest[channel], overtakers[number]) = (other, other)
+      }
+      if queue.enqueuedBy(queue[delivery: number].message) < newest.publishedAt {
+        overtakers[number] = newest.delivery
+      }
       if message.invokedAt > newest.publishedAt { newest = (message.invokedAt, number) }
     }
   }
@@ -176,7 +231,7 @@ struct ConsumerTimeline {
     guard consumer.session >= 0 else { return nil }
     let session = queue.sessions[Int(consumer.session)]
     return session.lostAt
-      ?? queue.failures.disconnection(from: session.owner?.node, aliveAt: max(aliveAt, lastAck))
+      ?? failures.disconnection(from: session.owner?.node, aliveAt: max(aliveAt, lastAck))
   }
 
   /// A session that outlives the run may have deliveries in flight, but releases none.
@@ -185,19 +240,19 @@ struct ConsumerTimeline {
     let hasEnded = lostAt != nil || !queue.record.isOver || consumer.session < 0
     return Consumer.Release(
       kind: .close, session: consumer.session, from: hasEnded ? max(aliveAt, lastAck) : .max,
-      to: lostAt.map(queue.failures.deadline) ?? .max, capacity: capacity)
+      to: lostAt.map(failures.deadline) ?? .max, capacity: capacity)
   }
 
   private mutating func addGetReleases(in queue: RecordedQueue) {
     // Each failure can strand the acks that were on their way.
-    let failures = Set(queue.failures.reaching.incidents.map(\.from)).count
+    let failures = Set(failures.reaching.incidents.map(\.from)).count
     let close = closing(in: queue, capacity: min(.unlimited, mostOpen * (1 + failures)))
     releases =
       [close]
       + interruptions.map {
         .init(
           kind: .interruption, session: consumer.session, from: $0.from, to: $0.to,
-          capacity: close.capacity * $0.count, receivedFrom: $0.receivedFrom)
+          capacity: close.capacity * $0.count, count: $0.count, receivedFrom: $0.receivedFrom)
       }
     let isReleased = close.from < .max || !interruptions.isEmpty
     for get in consumer.requests {
@@ -211,15 +266,21 @@ struct ConsumerTimeline {
 
   private mutating func addPushReleases(in queue: RecordedQueue, _ starts: [Int64]) {
     var close = closing(in: queue, capacity: max(open.count, mostOpen))
+    if queue.hasInstants, interruptions.isEmpty, consumer.requests.count == 1, mostOpen < .unlimited
+    {
+      // What it never settled, and nobody got again, used up credit to the end.
+      kept = open.deliveries.count { queue[delivery: $0].endedAt == .max && queue.isOnly($0) }
+      close.capacity -= kept
+    }
     for period in interruptions {
       let capacity = mostOpen * period.count
       releases.append(
         .init(
           kind: .interruption, session: consumer.session, from: period.from, to: period.to,
-          capacity: capacity, receivedFrom: period.receivedFrom))
+          capacity: capacity, count: period.count, receivedFrom: period.receivedFrom))
     }
     for cancel in consumer.requests where cancel.kind == .cancel {
-      let (from, to) = (cancel.invokedAt, queue.failures.deadline(after: cancel.invokedAt))
+      let (from, to) = (cancel.invokedAt, failures.deadline(after: cancel.invokedAt))
       releases.append(
         .init(
           kind: .inFlight, session: consumer.session, from: from, to: to,
@@ -242,7 +303,7 @@ struct ConsumerTimeline {
     (close.unseenFrom, close.horizon) = advance(to: .max)
     if consumer.session >= 0, case let session = queue.sessions[Int(consumer.session)],
       let lostAt = loss(in: queue),
-      let stop = queue.failures.stop(of: session.owner?.node, lostAt: lostAt)
+      let stop = failures.stop(of: session.owner?.node, lostAt: lostAt)
     {
       var again = close
       (again.kind, again.from, again.unseenFrom) = (.inFlight, stop, max(stop, close.unseenFrom))

@@ -3,17 +3,27 @@ import Operations
 
 /// The holds that may not have ended, by the earliest instant at which they can.
 struct OpenHolds {
-  private var holds: [(end: Int64, delivery: Int32)] = []
+  struct Entry {
+    let end: Int64
+    let delivery: Int32
+    fileprivate let position: UInt32
+  }
+
+  private var holds: [Entry] = []
   private var head = 0
 
   var count: Int { holds.count - head }
   var deliveries: [Int32] { holds[head...].map(\.delivery) }
-  var first: (end: Int64, delivery: Int32)? { count > 0 ? holds[head] : nil }
+  var first: Entry? { count > 0 ? holds[head] : nil }
 
-  /// Consumers settle roughly in order, so this moves few elements.
-  mutating func insert(_ delivery: Int32, endingAt end: Int64) {
-    if end >= holds.last?.end ?? .min { return holds.append((end, delivery)) }
-    holds.insert((end, delivery), at: holds.firstPlace(in: head..<holds.count) { $0.end <= end })
+  /// Consumers settle roughly in order, so this moves few elements. `position` orders the
+  /// settlements of one instant.
+  mutating func insert(_ delivery: Int32, endingAt end: Int64, position: UInt32 = 0) {
+    let place =
+      holds.last.map { ($0.end, $0.position) <= (end, position) } ?? true
+      ? holds.count
+      : holds.firstPlace(in: head..<holds.count) { ($0.end, $0.position) <= (end, position) }
+    holds.insert(Entry(end: end, delivery: delivery, position: position), at: place)
   }
 
   mutating func removeAll(endingBy instant: Int64) {

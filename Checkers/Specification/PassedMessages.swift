@@ -12,6 +12,9 @@ struct PassedMessages {
     var next: Int32
     /// Whether it took the message from the head of the backlog.
     var isInOrder: Bool
+    /// A delivery that it must precede, and an empty answer during which its message was held.
+    var passer: Int32?
+    var empty: Int32?
     var otherwise: SpecificationViolation
   }
 
@@ -46,6 +49,15 @@ struct PassedMessages {
     for place in messages.indices.reversed() {
       arrivals[place] = min(arrivals[place + 1], deliveries(of: messages[place]).earliest ?? .max)
     }
+    // By message: the first delivery of a later one of its channel, if that arrived before it.
+    var channelPassers: [Int32: Int32] = [:]
+    var channelArrivals: [Int32: Int32] = [:]
+    for number in isOrdered ? messages.reversed() : [] {
+      guard let channel = queue.channel(of: queue[message: number]) else { continue }
+      let (own, later) = (deliveries(of: number), channelArrivals[channel] ?? .max)
+      if later < own.unflagged ?? .max { channelPassers[number] = later }
+      if let earliest = own.earliest, earliest < later { channelArrivals[channel] = earliest }
+    }
     var floor = Int64.min
     for (place, number) in messages.enumerated() {
       floor = max(floor, floors[place])
@@ -53,18 +65,21 @@ struct PassedMessages {
       if message.last < 0 && (queue.mayDrop || !message.isConfirmed) || ignored.contains(number) {
         continue
       }
+      let enqueuedBy = queue.enqueuedBy(number)
       let behind =
         isOrdered
-        ? messages.firstPlace(near: place) { queue[message: $0].invokedAt <= message.confirmedAt }
+        ? messages.firstPlace(near: place) { queue[message: $0].invokedAt <= enqueuedBy }
         : messages.count
-      let passer = arrivals[behind] == .max ? nil : arrivals[behind]
+      let first = min(
+        arrivals[behind], (channelPassers.isEmpty ? nil : channelPassers[number]) ?? .max)
+      let passer = first == .max ? nil : first
       if let first = deliveries(of: number).unflagged {
         floors[behind] = max(floors[behind], starts[Int(first)])
         if let other = overtaker(of: first, or: passer) {
           violations.append(.order(number, by: other))
         }
         if !emptyInvocations.isEmpty {
-          spans.append((message.confirmedAt, starts[Int(first)], number))
+          spans.append((enqueuedBy, starts[Int(first)], number))
         }
       } else {
         explainAbsence(of: number, from: max(floor, message.invokedAt), passer: passer)
@@ -106,20 +121,21 @@ struct PassedMessages {
   private mutating func explainAbsence(of number: Int32, from: Int64, passer: Int32?) {
     let message = queue[message: number]
     let chain = queue.chain(of: message)
-    let empty = firstEmpty(after: message.confirmedAt)
+    let empty = firstEmpty(after: queue.enqueuedBy(number))
     let emptyAt = empty.map { queue.empties[Int($0)].endedAt } ?? .max
     let arrival = chain.first.map { queue[delivery: $0].receivedAt } ?? .max
+    let isRecovered = queue.failures.recoveries.contains {
+      $0.from <= arrival && message.invokedAt <= $0.to
+    }
+    // A failover can bring back a message that had expired.
+    if queue.hasInstants, queue.mayDrop, isRecovered { return }
     let violation: SpecificationViolation
     if let passer, chain.allSatisfy({ overtaker(of: $0, or: passer) != nil }) {
       let other = chain.first.flatMap { overtaker(of: $0, or: passer) }
       violation = .order(number, by: other ?? passer)
     } else if let empty, chain.allSatisfy({ emptyAt < starts[Int($0)] }) {
       violation = .empty(empty, despite: number)
-    } else if let first = chain.first,
-      !queue.failures.recoveries.contains(where: {
-        $0.from <= arrival && message.invokedAt <= $0.to
-      })
-    {
+    } else if let first = chain.first, !isRecovered {
       violation = .flagged(first)
     } else {
       return
@@ -128,7 +144,8 @@ struct PassedMessages {
     unseen.append(
       UnseenDelivery(
         message: number, from: min(from, to), to: to, next: chain.first ?? -1, isInOrder: isOrdered,
-        otherwise: violation))
+        passer: passer,
+        empty: chain.allSatisfy { emptyAt < starts[Int($0)] } ? empty : nil, otherwise: violation))
   }
 
   /// A message is ready from the proof of its requeue until it is delivered again.
@@ -151,7 +168,8 @@ struct PassedMessages {
       unseen.append(
         UnseenDelivery(
           message: number, from: queue[delivery: hold].endedAt, to: emptyAt,
-          next: later.first ?? -1, isInOrder: false, otherwise: .empty(empty, despite: number)))
+          next: later.first ?? -1, isInOrder: false, empty: empty,
+          otherwise: .empty(empty, despite: number)))
     }
   }
 

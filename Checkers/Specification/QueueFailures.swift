@@ -21,19 +21,26 @@ struct QueueFailures {
   let recoveries: [Period]
   /// Nil unless consumers stay connected after a consumer timeout.
   let consumerTimeout: Int64?
+  private let isQuorum: Bool
+  private let hasInstants: Bool
   private let disturbances: [Period]
   /// How long an undisturbed queue may take to notice that a consumer has gone.
   private let noticeTime: Duration
   private let stops: FaultEffects
   private let disconnections: FaultEffects
 
+  /// For the channels of one node, or of any.
   init(
-    of queue: QueueDescription, in reach: FailureReach,
-    netTick: Duration, consumerTimeout: Duration?
+    of queue: QueueDescription, from node: NodeID? = nil, in reach: FailureReach,
+    _ record: HistoryRecord
   ) {
-    let isQuorum = queue.kind == .quorum
-    let effects = reach.effects(on: queue)
-    reaching = reach.failures(of: queue)
+    let (netTick, consumerTimeout) = (
+      record.criteria.cluster(of: record.header).netTick, record.criteria.consumerTimeouts[queue.id]
+    )
+    isQuorum = queue.kind == .quorum
+    let effects = reach.effects(on: queue, from: node)
+    reaching = reach.failures(of: queue, from: node)
+    hasInstants = record.criteria.rules.releasesAreInstants
     // A node's absence counts until it returns, even after the queue has failed over. A blocked
     // connection does not notice that its client has gone.
     let delays = effects.only(.disturbances + [.publishersBlocked]).incidents.filter {
@@ -52,7 +59,8 @@ struct QueueFailures {
     } else if isQuorum {
       let cuts =
         reaching.only([.linkCut, .unrecordedCut]).incidents + Self.electionsAfterBoots(in: reaching)
-      let periods = Self.periods(of: FaultEffects(cuts), netTick: netTick)
+
+      let periods = Self.periods(of: FaultEffects(cuts), netTick: netTick, merging: !hasInstants)
       interruptions = (periods + Self.reconnections(in: reaching)).sorted { $0.from < $1.from }
     } else {
       interruptions = recoveries
@@ -63,6 +71,18 @@ struct QueueFailures {
   func deadline(after instant: Int64) -> Int64 {
     let due = Instant(nanoseconds: instant) + noticeTime
     return disturbances.reduce(due.nanoseconds) { $1.from <= $0 ? max($0, $1.to) : $0 }
+  }
+
+  /// Whether a channel's settlements took effect in their order, between two instants.
+  ///
+  /// A failure can lose some, which a channel of a quorum queue resends in order. Only a second
+  /// failure can stop it after a later one has taken effect.
+  func keepsOrder(from start: Int64, to end: Int64) -> Bool {
+    let starts = reaching.incidents.lazy.filter {
+      $0.overlaps(from: start.instant, to: end.instant)
+    }
+    .map(\.from)
+    return starts.isEmpty || isQuorum && hasInstants && starts.min() == starts.max()
   }
 
   /// When a connection to a node can have ended, if it was open at `aliveAt`; nil if it cannot. A
@@ -109,15 +129,18 @@ struct QueueFailures {
     }
   }
 
-  /// Merges incidents that overlap. Those with one start have one cause, and count once.
-  private static func periods(of effects: FaultEffects, netTick: Duration) -> [Period] {
+  /// Incidents with one start have one cause, and count once. `merging` also joins those that
+  /// overlap.
+  private static func periods(of effects: FaultEffects, netTick: Duration, merging: Bool = true)
+    -> [Period]
+  {
     var periods: [Period] = []
     var lastStart: Instant?
     for incident in effects.incidents.sorted(by: { $0.from < $1.from }) {
       var period = Period(from: incident.from.nanoseconds, to: incident.settled.nanoseconds)
       period.count = (incident.from == lastStart ? 0 : 1) + repeats(of: incident, netTick: netTick)
       lastStart = incident.from
-      if let last = periods.last, period.from <= last.to {
+      if let last = periods.last, period.from <= (merging ? last.to : last.from) {
         periods[periods.count - 1].to = max(last.to, period.to)
         periods[periods.count - 1].count = min(.unlimited, last.count + period.count)
       } else {

@@ -57,10 +57,10 @@ package struct QueueSpecification: Hashable, Sendable {
     case .getEmpty:
       return backlog.isEmpty && requeued.isEmpty
     case .ack(let message, let session):
-      return held[session]?.remove(message) != nil
+      return settle(message, by: session)
     case .requeue(let message, let session):
       requeued.insert(message)
-      return held[session]?.remove(message) != nil
+      return settle(message, by: session)
     case .release(let session):
       requeued.formUnion(held.removeValue(forKey: session) ?? [])
     case .recover:
@@ -70,6 +70,11 @@ package struct QueueSpecification: Hashable, Sendable {
       held = [:]
     }
     return true
+  }
+
+  private mutating func settle(_ message: Message, by session: Session) -> Bool {
+    defer { if held[session] == [] { held[session] = nil } }
+    return held[session]?.remove(message) != nil
   }
 
   private mutating func take(_ message: Message, for session: Session, redelivered: Bool) -> Bool {

@@ -1,13 +1,19 @@
 import Environment
+import Harness
 import Operations
 
 /// The part of a `HistoryRecord` that concerns one queue; instants in nanoseconds.
 struct RecordedQueue {
+  private static let maxChain = 64
+
   let place: Int
   let record: HistoryRecord
   let recorded: QueueRecord
   let index: ConsumerIndex
+  /// For any channel.
   let failures: QueueFailures
+  private var failuresByNode: [NodeID: QueueFailures] = [:]
+  private var overtakenConfirms: [Int32: Int64] = [:]
   /// The dequeues that found it empty.
   let empties: [RequestRecord]
   /// The deliveries of what had not been published to it.
@@ -20,10 +26,17 @@ struct RecordedQueue {
   let drainedAt: Int64?
 
   init(
-    of place: Int, in record: HistoryRecord, index: ConsumerIndex, failures: QueueFailures,
+    of place: Int, in record: HistoryRecord, index: ConsumerIndex, reach: FailureReach,
     mayDrop: Bool
   ) {
-    (self.place, self.record, self.index, self.failures) = (place, record, index, failures)
+    (self.place, self.record, self.index) = (place, record, index)
+    let description = record.header.queues[place]
+    failures = QueueFailures(of: description, in: reach, record)
+    if record.criteria.rules.faultsReachChannels, !failures.reaching.incidents.isEmpty {
+      for node in record.header.nodes {
+        failuresByNode[node] = QueueFailures(of: description, from: node, in: reach, record)
+      }
+    }
     recorded = record.queues[place]
     empties = recorded.empties.map { record.requests[Int($0)] }
     strays = recorded.holds.filter { record.holds[Int($0)].message < 0 }
@@ -32,9 +45,39 @@ struct RecordedQueue {
     let last = index.consumers[place].compactMap(\.deliveries.last).max()
     let lastArrival = last.map { record.holds[Int($0)].receivedAt } ?? .min
     drainedAt = proofs.last.flatMap { $0 > lastArrival ? $0 : nil }
+    var confirms: [Int32: Int64] = [:]
+    for number in recorded.messages.reversed() {
+      let message = self[message: number]
+      guard let channel = channel(of: message) else { continue }
+      if let later = confirms[channel], later < message.confirmedAt {
+        overtakenConfirms[number] = later
+      } else if message.isConfirmed {
+        confirms[channel] = message.confirmedAt
+      }
+    }
+  }
+
+  /// When a message was in the queue, if it ever was: at its confirm, or at that of a later publish
+  /// of its channel.
+  func enqueuedBy(_ message: Int32) -> Int64 {
+    (overtakenConfirms.isEmpty ? nil : overtakenConfirms[message])
+      ?? self[message: message].confirmedAt
   }
 
   var sessions: [SessionRecord] { record.sessions }
+  var hasInstants: Bool { record.criteria.rules.releasesAreInstants }
+
+  func failures(of session: Int32) -> QueueFailures {
+    (session < 0 ? nil : sessions[Int(session)].owner.flatMap { failuresByNode[$0.node] })
+      ?? failures
+  }
+
+  /// The channel that orders a message among its publishes; nil if none does.
+  func channel(of message: MessageRecord) -> Int32? {
+    hasInstants && message.session >= 0 && !message.flags.contains(.unordered)
+      ? message.session : nil
+  }
+
   var consumers: [Consumer] { index.consumers[place] }
 
   subscript(delivery number: Int32) -> Hold { record.holds[Int(number)] }
@@ -67,9 +110,28 @@ struct RecordedQueue {
     self[delivery: delivery].previous < 0 && message(of: delivery).last == delivery
   }
 
-  /// Whether its ack must have taken effect, because the message is gone and never came back.
+  /// Whether its ack must have taken effect, because the message is gone and no other ack can have
+  /// come later.
   func isAckedForGood(_ delivery: Int32) -> Bool {
-    drainedAt != nil && !mayDrop && self[delivery: delivery].isAcked && isOnly(delivery)
+    guard drainedAt != nil, !mayDrop, self[delivery: delivery].isAcked else { return false }
+    // A dequeue without an ack takes effect before it arrives, so it dates nothing.
+    if hasInstants, self[delivery: delivery].end == .taken { return false }
+    if isOnly(delivery) { return true }
+    // Comparing all deliveries of a message that is requeued again and again would be too slow.
+    var (number, steps) = (message(of: delivery).last, 0)
+    while hasInstants, number >= 0, steps < Self.maxChain,
+      number == delivery || !self[delivery: number].isAcked || precedes(number, delivery)
+    {
+      (number, steps) = (self[delivery: number].previous, steps + 1)
+    }
+    return number < 0
+  }
+
+  /// Whether one delivery of a message definitely took effect before another.
+  private func precedes(_ first: Int32, _ second: Int32) -> Bool {
+    let (one, other) = (self[delivery: first], self[delivery: second])
+    return first < second && other.isFlagged
+      && (!one.isFlagged || one.session == other.session || one.receivedAt < other.sentAfter)
   }
 
   /// The get that brought a delivery; nil if it was pushed.

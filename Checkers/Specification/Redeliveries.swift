@@ -7,8 +7,18 @@ struct Redeliveries {
     var delivery: Int32
     /// A later delivery of its message.
     var next: Int32
-    /// The indexes of its consumer's releases that can have ended it in time.
-    var releases: [Int]
+    /// Its consumer's releases that can have ended it in time.
+    var chances: [Chance]
+
+  }
+
+  struct Chance {
+    /// The index among its consumer's releases.
+    var release: Int
+    /// The earliest instant.
+    var at: Int64
+    /// Nil if the consumer has no `ReleasePoints`.
+    var points: ClosedRange<Int>?
   }
 
   /// A delivery is compared with so many of its message that arrived before it.
@@ -75,7 +85,7 @@ struct Redeliveries {
       }
       released.append(
         ReleasedHold(
-          delivery: number, next: next, releases: releases(of: number, before: next, starts)))
+          delivery: number, next: next, chances: chances(of: number, before: next, starts)))
     }
   }
 
@@ -88,9 +98,8 @@ struct Redeliveries {
   }
 
   private func earliestReturn(of hold: Int32, before next: Int32, _ starts: [Int64]) -> Int64? {
-    let all = timelines[queue.consumer(of: hold)].releases
-    return releases(of: hold, before: next, starts).reduce(requeue(of: hold, before: next)) {
-      min($0 ?? .max, max(all[$1].from, starts[Int(hold)]))
+    chances(of: hold, before: next, starts).reduce(requeue(of: hold, before: next)) {
+      min($0 ?? .max, $1.at)
     }
   }
 
@@ -100,7 +109,7 @@ struct Redeliveries {
     return isInTime ? delivery.endedAt : nil
   }
 
-  private func releases(of hold: Int32, before next: Int32, _ starts: [Int64]) -> [Int] {
+  private func chances(of hold: Int32, before next: Int32, _ starts: [Int64]) -> [Chance] {
     let (start, successor) = (starts[Int(hold)], queue[delivery: next])
     guard queue[delivery: hold].end != .taken, start <= successor.receivedAt else { return [] }
     let timeline = timelines[queue.consumer(of: hold)]
@@ -108,7 +117,7 @@ struct Redeliveries {
     // A release after the arrival of the message whose ack is the proof would have returned both.
     let latest =
       proof.map { $0.at < .max ? $0.at : queue[delivery: $0.delivery].receivedAt } ?? .max
-    return timeline.releases.indices.filter { place in
+    let candidates = timeline.releases.indices.filter { place in
       let release = timeline.releases[place]
       guard release.from <= successor.receivedAt,
         release.receivedFrom <= queue[delivery: hold].receivedAt
@@ -117,6 +126,28 @@ struct Redeliveries {
       case .close: proof == nil && successor.session != release.session
       case .interruption: start <= release.to && release.from <= latest
       case .inFlight: false
+      }
+    }
+    guard let points = timeline.points else {
+      return candidates.map { Chance(release: $0, at: max(timeline.releases[$0].from, start)) }
+    }
+    let (first, delivery) = (points.point(before: hold) + 1, queue[delivery: hold])
+    var last =
+      queue.consumer(of: hold) == queue.consumer(of: next) ? points.point(before: next) : points.end
+    if delivery.endedAt < .max,
+      timeline.failures.keepsOrder(from: delivery.endedAt, to: successor.receivedAt)
+    {
+      last = min(last, points.last(beforeEffectOf: delivery))
+    }
+    // Unless something disturbs its channel, a settlement takes effect within seconds.
+    let effect =
+      delivery.endedAt < .max ? timeline.failures.deadline(after: delivery.endedAt) : .max
+    return candidates.compactMap { place in
+      let release = timeline.releases[place]
+      let isClose = release.kind == .close
+      let to = min(successor.receivedAt, isClose ? .max : min(release.to, effect))
+      return points.range(isClose ? points.end : first, last, from: release.from, to: to).map {
+        Chance(release: place, at: max(release.from, points.instant(at: $0.lowerBound)), points: $0)
       }
     }
   }

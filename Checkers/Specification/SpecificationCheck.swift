@@ -33,7 +33,16 @@ struct SpecificationCheck {
     }
     self.timelines = timelines
     released = redeliveries.released
-    let lost = lost ?? queue.recorded.messages.filter { Self.isLost($0, in: queue) }
+    // The ledger follows only confirmed messages, but a delivered one was in the queue too.
+    let lost =
+      lost.map { known in
+        known
+          + queue.recorded.messages.filter {
+            let message = queue[message: $0]
+            return queue.hasInstants && !message.isConfirmed && !message.flags.contains(.promised)
+              && Self.isLost($0, in: queue)
+          }
+      } ?? queue.recorded.messages.filter { Self.isLost($0, in: queue) }
     ignored = Set(lost)
     found = redeliveries.violations + lost.map { .lost($0) }
     found += timelines.flatMap(\.excess).map { .prefetch($0) }
@@ -46,11 +55,18 @@ struct SpecificationCheck {
     }
   }
 
-  /// The violations as a FIFO queue, or as a queue that may deliver in any order.
-  func violations(isOrdered: Bool, starts: [Int64]) -> [SpecificationViolation] {
+  /// The violations as a FIFO queue, or as a queue that may deliver in any order, and the number
+  /// of deliveries that need a release.
+  func violations(isOrdered: Bool, starts: [Int64]) -> (
+    all: [SpecificationViolation], released: Int
+  ) {
     let ready = PassedMessages(
       in: queue, timelines: timelines, starts: starts, isOrdered: isOrdered, ignoring: ignored)
-    return found + ready.violations + unmatched(ready.unseen)
+    var matcher = ReleaseAssignment(in: queue, timelines: timelines)
+    return (
+      found + ready.violations + matcher.violations(of: released, ready.unseen),
+      released.count + ready.unseen.count
+    )
   }
 
   private static func isLost(_ number: Int32, in queue: RecordedQueue) -> Bool {
@@ -61,50 +77,5 @@ struct SpecificationCheck {
       && queue.chain(of: message).allSatisfy {
         [.requeued, .abandoned].contains(queue[delivery: $0].end)
       }
-  }
-
-  private func unmatched(_ unseen: [PassedMessages.UnseenDelivery]) -> [SpecificationViolation] {
-    var releases = timelines.flatMap(\.releases)
-    let offsets = timelines.reduce(into: [0]) { $0.append($0[$0.count - 1] + $1.releases.count) }
-    var matching = ReleaseMatching(capacities: releases.map(\.capacity))
-    var violations: [SpecificationViolation] = []
-    // The holds that were passed on soonest after their ack, if any, are the least suspicious.
-    func suspicion(of hold: Redeliveries.ReleasedHold) -> Int64 {
-      let arrival = queue[delivery: hold.next].receivedAt
-      return arrival - min(arrival, queue[delivery: hold.delivery].endedAt)
-    }
-    for hold in released.sorted(by: { suspicion(of: $0) < suspicion(of: $1) }) {
-      let offset = offsets[queue.consumer(of: hold.delivery)]
-      if hold.releases.count == 1, case let only = offset + hold.releases[0],
-        releases[only].kind == .close
-      {
-        // The session had ended by the time that its message went to another.
-        releases[only].to = min(releases[only].to, queue[delivery: hold.next].receivedAt)
-      }
-      if matching.assign(toOneOf: hold.releases.map { $0 + offset }) { continue }
-      violations.append(.repeated(hold.next, after: hold.delivery, proof: nil))
-    }
-    var waiting = releases.indices.sorted { releases[$0].unseenFrom < releases[$1].unseenFrom }[...]
-    var active: [Int] = []
-    for delivery in unseen.sorted(by: { $0.from < $1.from }) {
-      while let next = waiting.first, releases[next].unseenFrom <= delivery.to {
-        active.append(waiting.removeFirst())
-      }
-      active.removeAll { releases[$0].to < delivery.from }
-      if matching.assign(toOneOf: active.filter { fits(delivery, releases[$0]) }) { continue }
-      violations.append(delivery.otherwise)
-    }
-    return violations
-  }
-
-  private func fits(_ delivery: PassedMessages.UnseenDelivery, _ release: Consumer.Release) -> Bool
-  {
-    guard release.unseenFrom <= delivery.to,
-      !delivery.isInOrder || release.horizon <= queue[message: delivery.message].confirmedAt
-    else { return false }
-    guard delivery.next >= 0 else { return true }
-    let next = queue[delivery: delivery.next]
-    return release.from <= next.receivedAt
-      && (release.kind != .close || release.session != next.session)
   }
 }

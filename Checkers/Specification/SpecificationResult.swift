@@ -4,12 +4,16 @@ import Operations
 
 /// What the check against the specification found in one queue, as findings and figures.
 struct SpecificationResult {
+  private static let maxSmallPrefetch = 32
+
   private let queue: RecordedQueue
   private let description: QueueDescription
   private let writer: ViolationWriter
   private let witnessLimit: Int
   private let ofFIFO: [SpecificationViolation]
   private let ofBag: [SpecificationViolation]
+  /// The deliveries that only a release explains.
+  private let released: Int
 
   init(
     _ queue: RecordedQueue, _ description: QueueDescription, lost: [Int32]?, witnessLimit: Int,
@@ -20,9 +24,9 @@ struct SpecificationResult {
     self.witnessLimit = max(1, witnessLimit)
     writer = ViolationWriter(queue: queue)
     let check = SpecificationCheck(queue, lost: lost, starts: &starts)
-    ofFIFO = check.violations(isOrdered: true, starts: starts)
+    (ofFIFO, released) = check.violations(isOrdered: true, starts: starts)
     // What an ordered queue can do, an unordered one can do too.
-    ofBag = ofFIFO.isEmpty ? [] : check.violations(isOrdered: false, starts: starts)
+    ofBag = ofFIFO.isEmpty ? [] : check.violations(isOrdered: false, starts: starts).all
   }
 
   /// By queue; nil for a stream and for a queue that receives dead letters.
@@ -34,15 +38,12 @@ struct SpecificationResult {
     var starts = [Int64](repeating: .min, count: record.holds.count)
     return record.header.queues.enumerated().map { place, queue in
       if queue.isStream || record.index.receivesDeadLetters(queue.id) { return nil }
-      let failures = QueueFailures(
-        of: queue, in: reach, netTick: criteria.cluster(of: record.header).netTick,
-        consumerTimeout: criteria.consumerTimeouts[queue.id])
       let mayDrop = queue.deadLetters != nil || drops.reason(for: queue.id) != nil
       // The ledger also knows late confirms and what policies explain. A dead letter may have been
       // lost after it had left the queue.
       let lost = queue.deadLetters == nil ? ledgers?[place].lostMessages : nil
       return SpecificationResult(
-        RecordedQueue(of: place, in: record, index: index, failures: failures, mayDrop: mayDrop),
+        RecordedQueue(of: place, in: record, index: index, reach: reach, mayDrop: mayDrop),
         queue, lost: lost?.compactMap(record.number), witnessLimit: criteria.witnessLimit,
         starts: &starts)
     }
@@ -91,6 +92,8 @@ struct SpecificationResult {
     var counts: [(MeasureKey, Int)] = [
       (.unlimitedDeliveries, unlimited.reduce(0) { $0 + $1.deliveries.count }),
       (.unorderedDrops, queue.mayDrop ? missing : 0),
+      (.releasedDeliveries, queue.hasInstants ? released : 0),
+      (.largePrefetch, queue.hasInstants ? largePrefetch : 0),
     ].filter { $0.1 > 0 }
     if !isPushed, answered > 0, description.deadLetters == nil {
       let drains = recorded.requests.count { queue.record.requests[Int($0)].kind == .drain }
@@ -102,6 +105,17 @@ struct SpecificationResult {
     }
     return CheckerReport(
       findings: findings, measures: counts.map { Measure($0, queue: description.id, .count($1)) })
+  }
+
+  /// The largest prefetch with which a release could hide many deliveries; 0 if there is none.
+  private var largePrefetch: Int {
+    let exposed = queue.consumers.filter { consumer in
+      consumer.session >= 0
+        && (queue.sessions[Int(consumer.session)].isLost
+          || !queue.failures(of: consumer.session).interruptions.isEmpty)
+    }
+    let largest = exposed.flatMap(\.requests).map { Int($0.prefetch) }.max() ?? 0
+    return largest > Self.maxSmallPrefetch ? largest : 0
   }
 
   /// The acked messages that returned, although the queue type keeps its acks.
@@ -144,8 +158,12 @@ struct SpecificationResult {
   /// A quorum queue claims linearizability under faults, and the others where no failure reached.
   private func isClaimed(_ violation: SpecificationViolation) -> Bool {
     let period = writer.period(of: violation)
+    var failures = queue.failures
+    if case .repeated(_, let earlier, _) = violation {
+      failures = queue.failures(of: queue[delivery: earlier].session)
+    }
     return description.kind == .quorum
-      || !queue.failures.reaching.occur(between: period.lowerBound, and: period.upperBound)
+      || !failures.reaching.occur(between: period.lowerBound, and: period.upperBound)
   }
 
   /// The verdict reads the witnesses, so the first claimed violation of each kind comes first.

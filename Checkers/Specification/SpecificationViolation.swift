@@ -136,6 +136,11 @@ struct ViolationWriter {
       return
         "FLAG: \(name(of: delivery)) was first delivered \(arrival(delivery)) with the redelivered "
         + "flag; \(Self.noRoom)"
+    case .order(let number, let other)
+    where queue[message: number].confirmedAt >= queue.message(of: other).invokedAt:
+      return
+        "ORDER: \(queue[message: number].message) was ahead of \(name(of: other)) by the order of "
+        + "its channel, but that was delivered first, \(arrival(other))\(absence(of: number))"
     case .order(let number, let other):
       return "ORDER: \(confirm(of: number)), before \(name(of: other)) was published, but that was "
         + "delivered first, \(arrival(other))\(absence(of: number))"
@@ -161,8 +166,8 @@ struct ViolationWriter {
   private func reason(against hold: Int32, _ proof: ConsumerTimeline.Proof?) -> WitnessText {
     guard let proof, queue[delivery: hold].isAcked else {
       let session = SessionID(UInt32(queue[delivery: hold].session))
-      return "\(session, of: nil) had not requeued it, and failures cannot have released it "
-        + "besides the other messages of that session"
+      return "\(session, of: nil) had not requeued it, and no failure can have released it "
+        + "together with all else that the session held"
     }
     let ack: WitnessText = "its ack at \(time(queue[delivery: hold].endedAt)) had taken effect"
     if proof.at == .max { return "\(ack), as the later ack of \(name(of: proof.delivery)) did" }

@@ -157,15 +157,15 @@ import Testing
     #expect(try line.longest() == [1000, 3200])
   }
 
-  @Test func timeWithoutOffersDoesNotCount() throws {
+  @Test func anOutageLastsUntilTheNextConfirm() throws {
     var line = Timeline()
     line.end(1001, line.begin(1000), .fail(.notWritten))
     line.end(9010, line.begin(9000))
     line.phase(9100, .recovery)
-    #expect(try line.longest() == [9000, 10])
+    #expect(try line.longest() == [1000, 8010])
   }
 
-  @Test func theLoadPhaseBoundsEverything() throws {
+  @Test func anOutageOutlastsTheLoad() throws {
     var line = Timeline()
     line.phase(50, .setup)
     let early = line.begin(100)
@@ -174,7 +174,7 @@ import Testing
     line.phase(3500, .recovery)
     line.end(60_000, message)
     line.end(60_001, early, .info(.timeout))
-    #expect(try line.longest() == [2000, 1500])
+    #expect(try line.longest() == [2000, 58_000])
   }
 
   @Test func anIdleEndOfTheLoadPhaseDoesNotCount() throws {

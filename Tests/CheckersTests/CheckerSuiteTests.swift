@@ -23,7 +23,7 @@ import Testing
         "prefetch",
         "availability", "log-patterns", "redelivery", "replica-agreement", "promotion",
         "orphans", "single-active", "queue-lifecycle", "cluster-recovery", "progress",
-        "stream-log", "binding-routes", "replica-traces", "disk-space",
+        "stream-log", "binding-routes", "replica-traces", "disk-space", "internal-errors",
       ])
     let found = try CheckerSuite.choices(named: ["availability", "ledger", "ledger"])
     #expect(found.map(\.name) == ["availability", "ledger"])

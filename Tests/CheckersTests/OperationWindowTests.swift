@@ -1,3 +1,4 @@
+import CheckerModels
 import Environment
 import Harness
 import Operations

@@ -66,6 +66,17 @@ import Testing
     #expect(harmful >= 10)
   }
 
+  @Test(
+    arguments: [
+      ("hooks handle_leader,apply_to .", Verdict.invalid), ("hooks !process_pre_vote .", .invalid),
+      ("hooks !handle_leader,apply_to .", .unknown), ("unread append_entries_reply .", .unknown),
+    ])
+  func aRuleWithoutItsHooksIsNotTested(line: String, expected: Verdict) throws {
+    let leader = trace(line, "raft 0 commit 2 1 n1 0 0 5 4 0 n1,n2,n3 1,3,0,0 .")
+      .replacing("!", with: "-").replacing("stoat-trace\t2", with: "stoat-trace\t3")
+    #expect(try finding([leader, trace(), trace()]).judgement.verdict == expected)
+  }
+
   @Test(arguments: [(1, false), (2, true)] as [(UInt32, Bool)])
   func onlyADamagedReplicaMayForgetItsTerm(corrupted: UInt32, isViolated: Bool) throws {
     let forgetful = trace(

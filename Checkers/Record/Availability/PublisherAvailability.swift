@@ -47,6 +47,7 @@ package struct PublisherAvailability: Sendable {
   private var loadSince: Instant?
   private var pending = 0
   private var lastEnd = Instant.always
+  private var lastAttempt = Instant.always
   private var isStopped = false
   /// The beginning of the outage that the end of the load cut off.
   private var cutOffSince: Instant?
@@ -77,6 +78,7 @@ package struct PublisherAvailability: Sendable {
     if loadSince == nil { loadSince = now }
     if unavailableSince == nil { unavailableSince = now }
     pending += 1
+    lastAttempt = now
     return ended
   }
 
@@ -115,8 +117,10 @@ package struct PublisherAvailability: Sendable {
     return close(at: end)
   }
 
-  /// Ends the current outage where it was last observed.
-  mutating func finish(at now: Instant) -> Outage? {
+  /// Ends the current outage where it was last observed. `isServed` says that the publishers with
+  /// the last confirm wait for nothing, so that older publishes of others show no outage.
+  mutating func finish(at now: Instant, isServed: Bool) -> Outage? {
+    if isServed, let since = unavailableSince, lastAttempt < since { unavailableSince = nil }
     unfinished = close(at: pending > 0 ? now : lastEnd)
     return unfinished
   }

@@ -26,6 +26,8 @@ package struct QueueAvailability: Sendable {
   package private(set) var longOutages: [Outage] = []
   package private(set) var repairs: [Repair] = []
   private let limit: Duration
+  /// The side with the last confirm.
+  private var lastServed = 0
 
   init(of queue: QueueDescription, in header: HistoryHeader, criteria: Criteria) {
     nodes = header.nodes.filter { node in
@@ -53,6 +55,7 @@ package struct QueueAvailability: Sendable {
       let outage = sides[side].confirm(at: now, restored: Int(attempt.repairs))
       note(outage, of: side, endedBy: message, messages)
     }
+    if outcome.isConfirmed { lastServed = Int(attempt.side) }
     end(side: 0)
     if attempt.side > 0 { end(side: Int(attempt.side)) }
   }
@@ -67,7 +70,10 @@ package struct QueueAvailability: Sendable {
   }
 
   mutating func finish(at now: Instant, _ messages: [MessageRecord]) {
-    for side in sides.indices { note(sides[side].finish(at: now), of: side, messages) }
+    let isServed = sides[lastServed].unavailableSince == nil
+    for side in sides.indices {
+      note(sides[side].finish(at: now, isServed: isServed && side == 0), of: side, messages)
+    }
   }
 
   private mutating func note(

@@ -1,3 +1,4 @@
+import Environment
 import Harness
 package import Operations
 
@@ -15,14 +16,50 @@ package struct FailureReach {
 
   package var isPolled: Bool { tracker.isPolled }
 
-  /// Only a mirrored queue stays split for as long as Mnesia does.
-  package func effects(on queue: QueueDescription) -> FaultEffects {
-    queue.kind == .mirrored ? ofMirrored : ofOthers
+  /// The effects on a queue and on its channels of one node, or of any.
+  package func effects(on queue: QueueDescription, from node: NodeID? = nil) -> FaultEffects {
+    // Only a mirrored queue stays split for as long as Mnesia does, and any partition can split it.
+    if queue.kind == .mirrored { return ofMirrored }
+    guard let node else { return ofOthers }
+    let cuts = ofOthers.only([.linkCut]).incidents
+    return FaultEffects(
+      ofOthers.incidents.compactMap {
+        $0.effect == .linkCut ? part(of: $0, among: cuts, between: queue, and: node) : $0
+      })
   }
 
-  package func failures(of queue: QueueDescription) -> FaultEffects {
-    queue.kind == .quorum
-      ? ofOthers.only(.failures, in: EffectScope(consumersOf: queue))
-      : tracker.failovers(of: queue, among: effects(on: queue))
+  package func failures(of queue: QueueDescription, from node: NodeID? = nil) -> FaultEffects {
+    let effects = effects(on: queue, from: node)
+    return queue.kind == .quorum
+      ? effects.only(.failures, in: EffectScope(consumersOf: queue))
+      : tracker.failovers(of: queue, among: effects)
+  }
+
+  /// The part of a partition that can separate a node from the leader of a queue.
+  ///
+  /// An isolation of other nodes cannot, if it lasted until every peer had noticed it. Only at its
+  /// end, when some have reconnected, may RabbitMQ see a partial partition and break further links.
+  private func part(
+    of cut: Incident, among cuts: [Incident], between queue: QueueDescription, and node: NodeID
+  ) -> Incident? {
+    let leaders = tracker.leaders(of: queue.id, during: cut)
+    if queue.kind == .plain, leaders == [node] { return nil }
+    // What polls showed belongs to a planned cut.
+    let planned =
+      cut.verified == nil ? cuts.filter { cut.nodes.allSatisfy($0.nodes.contains) } : [cut]
+    guard leaders.count == 1, !cut.nodes.isEmpty, !cut.nodes.contains(node),
+      !cut.nodes.contains(leaders[0]),
+      let span = planned.compactMap(\.verified)
+        .first(where: {
+          $0.lowerBound + tracker.netTick * 3 / 2 <= $0.upperBound
+            && cut.overlaps(from: $0.lowerBound, to: $0.upperBound)
+        })
+    else { return cut }
+    guard leaders != [node], span.upperBound <= cut.settled, span.upperBound < .never else {
+      return nil
+    }
+    var heal = cut
+    (heal.from, heal.verified) = (max(cut.from, span.upperBound), nil)
+    return heal
   }
 }

@@ -12,8 +12,8 @@ package struct FaultEffectTracker: Sendable {
   private var mirrors: MirrorTracker?
 
   /// Without a plan, it assumes RabbitMQ's default net tick time and partition handling.
-  package init(header: HistoryHeader, plan: LivenessPlan?, followsMirrors: Bool = false) {
-    if followsMirrors { mirrors = MirrorTracker(header: header) }
+  package init(header: HistoryHeader, plan: LivenessPlan?, followingMirrorsBy rules: Rules? = nil) {
+    mirrors = rules.map { MirrorTracker(header: header, rules: $0) }
     nodeCount = header.nodes.count
     self.plan = plan ?? LivenessPlan(assumingNodes: nodeCount)
     planned = PlannedIncidents(self.plan)
@@ -54,7 +54,7 @@ package struct FaultEffectTracker: Sendable {
     return true
   }
 
-  /// The documented causes of loss in mirrored queues; nil unless it `followsMirrors`.
+  /// The documented causes of loss in mirrored queues; nil unless it follows mirrors.
   package var mirrorFailures: [MirrorFailure]? {
     guard let mirrors else { return nil }
     let cuts = FaultEffects(planned.incidents + unrecorded).only([.linkCut, .unrecordedCut])
@@ -87,6 +87,17 @@ package struct FaultEffectTracker: Sendable {
     let nodes = queue.kind == .plain ? observed.homes[queue.id] ?? [] : []
     return EffectScope(type: queue.kind, queue: queue.id, nodes: nodes, peers: peers)
   }
+
+  /// The nodes that polls showed as the leader of a queue during an incident; empty if none was
+  /// known when it began.
+  func leaders(of queue: QueueID, during incident: Incident) -> [NodeID] {
+    let terms = (observed.terms[queue] ?? []).filter {
+      incident.overlaps(from: $0.from, to: $0.until)
+    }
+    return terms.contains { $0.from <= incident.from } ? terms.map(\.node).uniqued() : []
+  }
+
+  var netTick: Duration { plan.cluster.netTick }
 
   /// The failures that can restart a classic or mirrored queue, or part it from its consumers. The
   /// loss of a node that never led it is none.

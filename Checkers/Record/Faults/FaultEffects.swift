@@ -101,6 +101,11 @@ package struct FaultEffects: Hashable, Sendable {
     only(effects, in: [scope])
   }
 
+  /// Without the leader changes that only polls showed. A queue that keeps crashing has those too.
+  package var withoutElections: FaultEffects {
+    FaultEffects(incidents.filter { $0.effect != .leaderMoved || $0.queue == nil })
+  }
+
   package func occur(from start: Instant, to end: Instant = .never) -> Bool {
     incidents.contains { $0.overlaps(from: start, to: end) }
   }

@@ -56,14 +56,16 @@ struct MirrorTracker: Sendable {
   }
 
   private static let replicaFailures: [FaultEffect] = [
-    .nodeStopped, .processCrashed, .diskFailed, .dataDestroyed,
+    .nodeStopped, .nodeKilled, .processCrashed, .diskFailed, .dataDestroyed,
   ]
 
   private(set) var failures: [MirrorFailure] = []
   private let nodes: Set<NodeID>
+  private let restartsKeepMessages: Bool
   private var queues: [Queue]
 
-  init(header: HistoryHeader) {
+  init(header: HistoryHeader, rules: Rules) {
+    restartsKeepMessages = rules.restartsKeepMessages
     let all = Set(header.nodes)
     nodes = all
     queues = header.queues.filter { $0.kind == .mirrored }.map {
@@ -84,9 +86,12 @@ struct MirrorTracker: Sendable {
     for index in queues.indices where poll?.queue == nil || poll?.queue == queues[index].id {
       if let poll { learn(poll, about: index, from: start, to: now) }
       let scope = EffectScope(type: .mirrored, queue: queues[index].id)
-      let failed = current.filter(scope.includes).flatMap {
-        $0.nodes.isEmpty ? nodes : Set($0.nodes)
+      func targets(_ isWanted: (FaultEffect) -> Bool) -> [NodeID] {
+        current.filter { isWanted($0.effect) && scope.includes($0) }.flatMap {
+          $0.nodes.isEmpty ? nodes : Set($0.nodes)
+        }
       }
+      let failed = targets { $0 != .nodeKilled }
       // A restarted mirror can rejoin the leader before it sees the other nodes. If the leader
       // fails then, the survivors are partitioned and each promotes itself.
       let queue = queues[index]
@@ -99,7 +104,10 @@ struct MirrorTracker: Sendable {
         let end = now + PlannedIncidents.settlingTime
         failures.append(MirrorFailure(.partition, of: queue.id, from: start, lastPublish: end))
       }
-      remove(failed, of: index, from: start, to: now)
+      let isAbrupt =
+        !restartsKeepMessages
+        || !queue.synchronised.isDisjoint(with: targets { $0 != .nodeStopped })
+      remove(failed, of: index, isAbrupt: isAbrupt, from: start, to: now)
     }
   }
 
@@ -130,8 +138,9 @@ struct MirrorTracker: Sendable {
     }
   }
 
+  /// `isAbrupt` says that a synchronised replica ended without a graceful shutdown.
   private mutating func remove(
-    _ failed: [NodeID], of index: Int, from start: Instant, to now: Instant
+    _ failed: [NodeID], of index: Int, isAbrupt: Bool, from start: Instant, to now: Instant
   ) {
     queues[index].failed.formUnion(failed)
     // order-free: each node by itself
@@ -141,7 +150,7 @@ struct MirrorTracker: Sendable {
       queues[index].failed = Set(failed)
     }
     let queue = queues[index]
-    if queue.intact.isEmpty, queue.outage == nil {
+    if queue.intact.isEmpty, queue.outage == nil, isAbrupt {
       queues[index].outage = failures.count
       failures.append(
         MirrorFailure(.everyReplicaFailed, of: queue.id, from: start, lastPublish: .never))

@@ -4,7 +4,6 @@ import Operations
 
 /// The time for which polls showed a node as the leader of a queue.
 struct LeaderTerm: Sendable {
-  let queue: QueueID
   let node: NodeID
   let from: Instant
   var until = Instant.never
@@ -37,8 +36,9 @@ struct ObservedIncidents: Sendable {
   private(set) var isPolled = false
   /// By queue: every node that has led it.
   private(set) var homes: [QueueID: [NodeID]] = [:]
-  /// When which node was the last known leader of a mirrored queue.
-  private(set) var mirroredTerms: [LeaderTerm] = []
+  /// By queue: when which node was its last known leader.
+  private(set) var terms: [QueueID: [LeaderTerm]] = [:]
+  private let mirrored: [QueueID]
   private let netTick: Duration
   private let types: [QueueID: QueueKind]
   private var nodes: [Node]
@@ -49,6 +49,8 @@ struct ObservedIncidents: Sendable {
   private var splits: [QueueID: Int] = [:]
   /// The incidents in which running nodes missed each other, rather than only failed to answer.
   private var separations: Set<Int> = []
+  /// The unplanned stops in which a node kept its process, as it does when it pauses in a minority.
+  private var pauses: Set<Int> = []
   /// The incidents of the partitions that Mnesia reported, with the time of the report.
   private var reports: [(place: Int, at: Instant)] = []
   /// The incidents in which a mirrored queue had several leaders.
@@ -58,6 +60,7 @@ struct ObservedIncidents: Sendable {
 
   init(header: HistoryHeader, netTick: Duration) {
     self.netTick = netTick
+    mirrored = header.queues.filter { $0.kind == .mirrored }.map(\.id)
     nodes = header.nodes.map { Node(id: $0) }
     types = Dictionary(header.queues.map { ($0.id, $0.kind) }) { first, _ in first }
   }
@@ -118,7 +121,12 @@ struct ObservedIncidents: Sendable {
     return result
   }
 
-  var openIncidents: [Incident] { open.map { incidents[$0.place] } }
+  var mirroredTerms: [LeaderTerm] { mirrored.flatMap { terms[$0] ?? [] } }
+
+  /// Those that have not ended. A node that paused itself is stopped, but not killed.
+  var openIncidents: [Incident] {
+    open.filter { !pauses.contains($0.place) }.map { incidents[$0.place] }
+  }
 
   /// The `planned` cuts, and the partitions that polls showed. A silent node or a second leader is
   /// also seen during a failover, so it only prolongs a partition.
@@ -211,6 +219,11 @@ struct ObservedIncidents: Sendable {
       if nodes.contains(where: { $0.id == condition.node && $0.isDown }) {
         incident.verified = now...now
       }
+      if condition.effect == .nodeKilled,
+        nodes.contains(where: { $0.id == condition.node && $0.state.hasProcess == true })
+      {
+        pauses.insert(incidents.count)
+      }
       if condition.isReported { reports.append((incidents.count, now)) }
       open.append((condition, incidents.count))
       incidents.append(incident)
@@ -225,7 +238,7 @@ struct ObservedIncidents: Sendable {
     if case .leaders(let all)? = event.evidence { found = all }
     homes[queue, default: []] += found.filter { homes[queue]?.contains($0) != true }
     let before = leaders.updateValue(found, forKey: queue)
-    if found != before, types[queue] == .mirrored { beginTerms(of: found, in: queue, at: now) }
+    if found != before { beginTerms(of: found, in: queue, at: now) }
     guard found != before, before != nil || found.count > 1 else { return }
     if let place = splits.removeValue(forKey: queue) {
       incidents[place].end(at: now, settlingFor: PlannedIncidents.settlingTime)
@@ -244,10 +257,9 @@ struct ObservedIncidents: Sendable {
   }
 
   private mutating func beginTerms(of found: [NodeID], in queue: QueueID, at now: Instant) {
-    for place in mirroredTerms.indices where mirroredTerms[place].queue == queue {
-      mirroredTerms[place].until = min(mirroredTerms[place].until, now)
-    }
-    mirroredTerms += found.map { LeaderTerm(queue: queue, node: $0, from: now) }
+    var known = terms[queue] ?? []
+    for place in known.indices { known[place].until = min(known[place].until, now) }
+    terms[queue] = known + found.map { LeaderTerm(node: $0, from: now) }
   }
 
   /// When the first step began that can have caused a failure since `start`. Such a failure is not

@@ -94,7 +94,7 @@ struct PlainSummary {
     let clauses = run.queueTypes.compactMap { type -> String? in
       let outages = type.queues.compactMap { $0.duration(.longestUnavailability) }
       guard let outage = outages.max() else { return nil }
-      let text = "\(type.name) \(Readable.duration(outage))"
+      let text = "\(type.name) \(type.outageBound)\(Readable.duration(outage))"
       guard let kept = type.queues.compactMap({ $0.duration(.longestWithoutKept) }).max() else {
         let isLossy = (type.losses?.total ?? 0) > 0
         return text + (isLossy ? " (counting confirms of lost messages)" : "")

@@ -19,13 +19,26 @@ extension RunResult {
   /// What weakened the check of the queues that were found linearizable; nil if nothing did.
   var linearizabilityLimits: String? {
     let passed = queues.filter { $0.finding(.linearizableFIFO)?.judgement == .held }
+    let prefetch = passed.compactMap { $0.count(.largePrefetch) }.max() ?? 0
     let causes: [(MeasureKey, String)] = [
       (.unlimitedDeliveries, "an unlimited prefetch hides the order between consumers"),
+      (.largePrefetch, "with a prefetch of \(prefetch), a failure can hide that many deliveries"),
       (.unorderedDrops, "messages that a policy may have dropped are left out"),
       (.unusedPriorities, "all messages had the same priority"),
     ].filter { key, _ in passed.contains { $0.figure(key) != nil } }
-    if causes.isEmpty { return nil }
-    return "Linearizability was checked only in part: \(causes.map(\.1).joined(separator: "; "))."
+    var sentences: [String] = []
+    if case let released = passed.reduce(0, { $0 + ($1.count(.releasedDeliveries) ?? 0) }),
+      released > 0
+    {
+      sentences.append(
+        "Linearizability allows for \(Readable.counted(released, "delivery", "deliveries")) that a "
+          + "queue requeued from a lost or unreachable channel.")
+    }
+    if !causes.isEmpty {
+      sentences.append(
+        "Linearizability was checked only in part: \(causes.map(\.1).joined(separator: "; ")).")
+    }
+    return sentences.isEmpty ? nil : sentences.joined(separator: " ")
   }
 
   /// What was not counted as a violation: one line per queue type and guarantee.

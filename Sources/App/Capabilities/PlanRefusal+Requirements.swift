@@ -1,7 +1,7 @@
 import Workloads
 import Environment
 import Features
-import Harness
+package import Harness
 import Operations
 
 extension SystemCapabilities {
@@ -17,15 +17,9 @@ extension SystemCapabilities {
   /// Each message is at least one entry of the trace of every replica.
   func refusals(ofTracing plan: TestPlan) -> [PlanRefusal] {
     guard options.contains(.trace), plan.application == nil else { return [] }
-    let publishers = (plan.clients ?? []).map(\.description).filter {
-      $0.role == .publisher && plan.queues[Int($0.queue.rawValue)].kind == .quorum
+    guard let messages = plan.tracedMessages, messages > TestPlan.maxTracedMessages else {
+      return []
     }
-    let messages = publishers.reduce(0) { sum, client in
-      let settings = plan.group(of: client.queue).workload.settings.entries
-      let interval = settings.first { $0.name == "publish-interval-ns" }?.value ?? 0
-      return sum + (interval > 0 ? Int(plan.load.nanoseconds / interval) : 0)
-    }
-    guard messages > 1_000_000 else { return [] }
     return [
       PlanRefusal(
         "a trace holds about a million entries, but the run publishes \(messages) messages to "
@@ -64,6 +58,23 @@ extension SystemCapabilities {
     case .progress, .clusterRecovers, .replicasAgree, .oldestPromoted:
       return limitation(of: .inspection)
     default: return nil
+    }
+  }
+}
+
+extension TestPlan {
+  package static let maxTracedMessages = 1_000_000
+
+  /// How many messages paced publishers send to quorum queues; nil without such queues.
+  package var tracedMessages: Int? {
+    guard queues.contains(where: { $0.kind == .quorum }) else { return nil }
+    return (clients ?? []).map(\.description).reduce(0) { sum, client in
+      guard client.role == .publisher, queues[Int(client.queue.rawValue)].kind == .quorum else {
+        return sum
+      }
+      let settings = group(of: client.queue).workload.settings.entries
+      let interval = settings.first { $0.name == "publish-interval-ns" }?.value ?? 0
+      return sum + (interval > 0 ? Int(load.nanoseconds / interval) : 0)
     }
   }
 }

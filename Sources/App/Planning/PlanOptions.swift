@@ -58,6 +58,8 @@ package struct PlanOptions: Sendable {
   /// Whether violations of `cluster-recovers`, `progress` and `single-active` count even if they
   /// are not required, as in an assessment and a nightly run.
   package var claimsLiveness = false
+  /// Whether the run is traced although nobody asked, so that a gap in the traces costs nothing.
+  package var claimsTraces = false
 
   /// The policies and arguments of the queues; a later layer overrides an earlier one.
   var queueLayers: [QueueLayer] = []
@@ -250,12 +252,18 @@ package struct PlanOptions: Sendable {
     if let load, faults.mayOutlast(load) {
       resolved.loadExtension = length - load + cluster.bootDeadline
     }
-    let hasTrigger = faults.steps.contains { if case .on = $0.trigger { true } else { false } }
+
     // The reproduction of a known bug keeps the length with which it was measured.
     let isMeasured =
       scenario.isFromLibrary && KnownBug.all.contains { $0.scenario == scenario.name }
     resolved.needsEveryFault = isMeasured && faults.steps.contains(where: \.isOptional)
-    if load == nil, hasTrigger, !isMeasured, case .tail(let tail) = scenario.ending {
+    // A boot can outlast the tail. The library's scenarios extend their load instead.
+    let awaitsBoot =
+      !scenario.isFromLibrary && !faults.hasOptionalSteps && resolved.loadExtension == .zero
+      && faults.steps.contains { $0.fault.kind.startsNode }
+    if load == nil, faults.hasTriggers || awaitsBoot, !isMeasured,
+      case .tail(let tail) = scenario.ending
+    {
       resolved.tail = tail
     }
     return resolved
@@ -320,6 +328,9 @@ package struct PlanOptions: Sendable {
       let own = plan.queues[place].required.filter { $0.applies(to: queue.description) }
       plan.queues[place].requirements = .usual(of: .stream, isFaulted: isFaulted)
       for guarantee in own { plan.queues[place].requirements.set(guarantee, isRequired: true) }
+    }
+    for (place, queue) in plan.queues.enumerated() where claimsTraces && queue.kind == .quorum {
+      plan.queues[place].claimed.append(.stateMachineSafety)
     }
     plan.adaptRequirements()
     for change in scenario.requirements + requirementChanges { plan.queues.apply(change) }

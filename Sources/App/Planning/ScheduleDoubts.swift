@@ -43,6 +43,9 @@ package struct ScheduleDoubts {
           partlyEnded += ended.filter { !targets.contains($0.target) && $0.mayBeSeveral }
         }
         lasting.removeAll { entry in ended.contains(entry) }
+      } else if kind == .replaceNode {
+        let ended = targets.flatMap { Self.ended(by: step, .start, of: $0, among: lasting) }
+        lasting.removeAll(where: ended.contains)
       } else if kind == .upgrade || kind == .restart {
         // They start what was stopped.
         lasting.removeAll { $0.kind.endedBy == .start }

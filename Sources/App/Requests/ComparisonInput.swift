@@ -13,6 +13,8 @@ package struct ComparisonInput: Sendable {
   package var expect: String?
   package var noControl = false
   package var checksLiveness = false
+  /// Whether quorum queues are traced wherever that is possible, unless `trace` is set.
+  package var prefersTraces = false
 
   package init() {}
 

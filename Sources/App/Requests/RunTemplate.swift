@@ -16,8 +16,13 @@ package struct RunTemplate: Sendable {
     var chosen = try input.plan.options(
       on: system, optIn: system.traits.optInTypes, notices: notices)
     if input.checksLiveness { chosen.claimsLiveness = true }
+    var spec = input.system.trace == nil ? system.spec(tracing: chosen) : system.spec
+    if input.prefersTraces, input.system.trace == nil, !spec.tracesReplicas, system.canTrace(chosen)
+    {
+      (spec.tracesReplicas, chosen.claimsTraces) = (true, true)
+    }
     options = chosen
-    self.system = input.system.trace == nil ? system.spec(tracing: chosen) : system.spec
+    self.system = spec
     withControl = !input.noControl
     expect = input.expect
   }

@@ -7,7 +7,7 @@ import Environment
 package import Harness
 import HistoryFormats
 package import Judging
-import Operations
+package import Operations
 package import Store
 
 /// A history in a file and, if it is that of a run, the run's plan: what a judge needs.
@@ -103,23 +103,6 @@ package struct HistoryCheck {
     }
   }
 
-  private func traces(of nodes: [NodeID]) throws -> ReplicaTraces {
-    try ReplicaTraces(of: nodes) { node in
-      let path = directory.trace(of: node.description)
-      guard Paths.isFile(path) else { return [] }
-      let limit = 2 * ReplicaTraces.maxBytes
-      guard let bytes = try SmallFile.readIfFits(path, limit: limit) else {
-        throw CommandFailure(
-          ExitStatus.corrupt, "\(path): the trace is damaged: it exceeds \(limit >> 20) MiB")
-      }
-      guard let line = ReplicaTraces.overlongLine(in: bytes) else { return bytes }
-      throw CommandFailure(
-        ExitStatus.corrupt,
-        "\(path):\(line): the trace is damaged: the line exceeds "
-          + "\(ReplicaTraces.maxLineBytes >> 20) MiB")
-    }
-  }
-
   private func judged(
     by plan: TestPlan, checkers: [any CheckerIdentity.Type], measuresLatency: Bool = true,
     losses: ApplicationLosses? = nil
@@ -128,7 +111,7 @@ package struct HistoryCheck {
     plan.criteria.rules = Rules(rules)
     if let requeuePolicy { plan.criteria.requeuePolicy = requeuePolicy }
     if let spec { plan.criteria.enablesKhepri = spec.system.usesKhepri }
-    if isTraced { plan.criteria.traces = try traces(of: plan.nodes) }
+    if isTraced { plan.criteria.traces = try directory.readTraces(of: plan.nodes) }
     if self.plan != nil, Paths.isFile(directory.storage) {
       plan.criteria.storage = try read(directory.storage, by: ReplicaStorage.fileCodec)
     }
@@ -154,5 +137,25 @@ package struct HistoryCheck {
       { events in judge.observe(events) })
     judge.join(second)
     return ending
+  }
+}
+
+extension RunDirectory {
+  /// A node without a trace has an empty one.
+  package func readTraces(of nodes: [NodeID]) throws -> ReplicaTraces {
+    try ReplicaTraces(of: nodes) { node in
+      let path = trace(of: node.description)
+      guard Paths.isFile(path) else { return [] }
+      let limit = 2 * ReplicaTraces.maxBytes
+      guard let bytes = try SmallFile.readIfFits(path, limit: limit) else {
+        throw CommandFailure(
+          ExitStatus.corrupt, "\(path): the trace is damaged: it exceeds \(limit >> 20) MiB")
+      }
+      guard let line = ReplicaTraces.overlongLine(in: bytes) else { return bytes }
+      throw CommandFailure(
+        ExitStatus.corrupt,
+        "\(path):\(line): the trace is damaged: the line exceeds "
+          + "\(ReplicaTraces.maxLineBytes >> 20) MiB")
+    }
   }
 }

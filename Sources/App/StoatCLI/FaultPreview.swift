@@ -11,7 +11,8 @@ enum FaultPreview {
     var lines: [String] = []
     for plan in plans {
       let bound =
-        plan.tail != nil ? "up to " : plan.schedule.mayOutlast(plan.load) ? "at least " : ""
+        plan.tail != nil && plan.schedule.hasTriggers
+        ? "up to " : plan.schedule.mayOutlast(plan.load) ? "at least " : ""
       lines.append("\(plan.name), seed \(plan.seed), \(bound)\(plan.load.written) of load:")
       for step in plan.schedule.steps {
         let time = (step.trigger.occasion == nil ? "at " : "by ") + step.trigger.latest.written

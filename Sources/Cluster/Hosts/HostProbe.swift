@@ -9,7 +9,7 @@ package struct HostProbe: Hashable, Sendable {
 
   /// Nil if the file system does not say.
   package var freeBytes: Int?
-  /// The addresses whose kernel accepted or refused a connection.
+  /// The addresses at which a listener accepted a connection.
   package var reached: [String]
   /// How many of its agent's daemons someone else has killed so far.
   package var foreignKills: Int
@@ -20,7 +20,7 @@ package struct HostProbe: Hashable, Sendable {
     self.reached = reached
   }
 
-  /// Probes from this machine. Nothing has to listen on the port.
+  /// Probes from this machine.
   package init(directory: String, addresses: [String], port: Int) async {
     foreignKills = ForeignKills.count
     freeBytes = LocalHost().freeBytes(at: directory)
@@ -34,11 +34,10 @@ package struct HostProbe: Hashable, Sendable {
 
   package var isDiskFull: Bool { freeBytes ?? .max < Self.minimumFreeBytes }
 
+  /// A refusal does not count, because a firewall that rejects a connection gives the same error.
   package static func reaches(_ address: String, port: Int) async -> Bool {
     await onOwnThread {
-      guard let descriptor = LocalHost().connected(address, port, timeout) else {
-        return errno == ECONNREFUSED
-      }
+      guard let descriptor = LocalHost().connected(address, port, timeout) else { return false }
       close(descriptor)
       return true
     }

@@ -14,7 +14,7 @@ struct PlannedLoad {
   let traffic: TrafficWatch
   let clock: any RunClock
 
-  /// Waits for the planned load, or for the tail after the last step if that ends sooner.
+  /// Waits for the planned load, or for the tail after the last step has been verified.
   func awaitLoad() async throws {
     let start = clock.now()
     var end: Deadline { Deadline(after: plan.load + faults.current.lateness, from: start) }
@@ -24,6 +24,13 @@ struct PlannedLoad {
         try await clock.sleep(for: .milliseconds(100))
       }
       return
+    }
+    guard plan.schedule.hasTriggers else {
+      // Each step has a deadline for its verification.
+      while !traffic.isScheduleDone, !shouldEndEarly {
+        try await clock.sleep(for: .milliseconds(100))
+      }
+      return try await runLoad(for: max(tail, end.remaining(at: clock.now())))
     }
     while !traffic.isScheduleDone, hasOverdueStep || !end.hasPassed(at: clock.now()),
       !shouldEndEarly

@@ -233,8 +233,12 @@ struct RunPhases: Sendable {
 
   /// Waits until every publish is answered or has timed out; returns whether a confirm is overdue.
   private func awaitAnswers() async throws -> Bool {
+    // The load has already waited for a program that is stalled.
+    let isStalled =
+      application?.pendingRecovery != nil && plan.loadExtension > .zero
+      && recovery.pendingObservation(at: clock.now()) == nil
     let deadline = Deadline(
-      after: plan.deadlines.confirm + .seconds(1), from: clock.now())
+      after: (isStalled ? .zero : plan.deadlines.confirm) + .seconds(1), from: clock.now())
     while true {
       let snapshot = try await pool.snapshot()
       if snapshot.unansweredPublishes == 0 || deadline.hasPassed(at: clock.now()) {

@@ -11,17 +11,16 @@ import Testing
   @Test(
     arguments: [
       ([" stream-election", ""], true), ([" forgotten-listener", ""], false), (["", ""], false),
-      (["", " incomplete"], false), (["", nil], true),
-      ([nil, nil], true),
+      (["", " incomplete"], false), (["", nil], false), ([nil, nil], false),
     ] as [([String?], Bool)])
-  func theStatesOfAllNodesRuleASignOut(signs: [String?], isAllowed: Bool) {
+  func aNodeMustShowASign(signs: [String?], isShown: Bool) {
     let files = signs.map { found in
       found.map {
         "% stoat-states 1\n% queue 0: stream-election\n% queue 1:\($0)\n\n"
           + "% queue 1: stream-election\n"
       }
     }
-    #expect(StateEvidence(files: files).allows(.streamElection, in: QueueID(1)) == isAllowed)
+    #expect(StateEvidence(files: files).has(.streamElection, in: QueueID(1)) == isShown)
   }
 
   @Test(
@@ -51,11 +50,69 @@ import Testing
   @Test func aStreamLossNeedsAnElectionAndLateConfirms() {
     let loss = TrialFinding(
       FindingSignature(queueType: .stream, guarantee: "at-least-once", crashSite: nil), detail: "")
-    let omissions: [KnownBug.Condition?] = [nil, .lateConfirms, .state(.streamElection)]
+    let omissions: [KnownBug.Sign?] = [nil, .lateConfirms, .state(.streamElection)]
     let matches = omissions.map { missing in
-      KnownMatch(loss, version: "4.3.6") { $0 != missing }.bugs.map(\.scenario)
+      KnownMatch(
+        loss, version: "4.3.6", holds: { _ in true },
+        explains: { $0.signs.allSatisfy { $0 != missing } }
+      )
+      .bugs.map(\.scenario)
     }
     #expect(matches == [["stream-sequence-gap"], [], []])
+  }
+
+  @Test(arguments: [
+    ("same-leader-again", false, true), ("slow-publisher", true, false),
+    ("stream-lost-listener", true, true),
+  ])
+  func aBugExplainsOnlyItsOwnStalls(name: String, ofPublishers: Bool, ofConsumers: Bool) throws {
+    let bug = try #require(KnownBug.all.first { $0.scenario == name })
+    #expect(
+      [bug.mayCause(.noConfirms), bug.mayCause(.noDeliveries)] == [ofPublishers, ofConsumers])
+  }
+
+  @Test func everyBugHasASignOrACrashSite() {
+    let bare = (KnownBug.all + KnownBug.foundBySearch).filter {
+      $0.signs.isEmpty && $0.crashSite == nil
+    }
+    #expect(bare.map(\.scenario) == [])
+  }
+
+  /// Message i is published at second i, and confirmed at once, or after 1.5 s if it is `late`.
+  private func signs(late: UInt32? = nil) -> HistorySigns {
+    let events = (0..<8 as Range<UInt32>).flatMap { number in
+      let (operation, at) = (OperationID(number), Instant.zero + .seconds(number))
+      let publish = Invocation(
+        operation: operation, client: ClientID(0), queue: QueueID(0), action: .publish(id(number)))
+      return [
+        TimedEvent(at: at, .invoked(publish)),
+        TimedEvent(
+          at: at + .milliseconds(number == late ? 1_500 : 1), .completed(operation, .ok(.confirmed))
+        ),
+      ]
+    }
+    return HistorySigns(of: events.sorted { $0.at < $1.at })
+  }
+
+  private func id(_ number: UInt32) -> MessageID {
+    MessageID(client: ClientID(0), sequence: number)
+  }
+
+  @Test(
+    arguments: [([4, 5], true), ([3, 4], true), ([4, 6], false), ([5], false), ([1, 4], false)]
+      as [([UInt32], Bool)])
+  func aResendExplainsOnlyTheLossesThatFollowIt(lost: [UInt32], isExplained: Bool) {
+    #expect(signs(late: 2).followResends(Set(lost.map(id))) == isExplained)
+  }
+
+  @Test(
+    arguments: [
+      ([2, 3, 4], true), ([2, 3, 4, 5], true), ([0, 2, 3, 4], false), ([3, 4, 7], false),
+      ([2, 3], false),
+    ] as [([UInt32], Bool)])
+  func maintenanceExplainsOnlyAWholeBacklog(lost: [UInt32], isExplained: Bool) {
+    let period = Instant.zero + .milliseconds(4_500)...Instant.zero + .milliseconds(5_500)
+    #expect(signs().isBacklog(Set(lost.map(id)), during: period) == isExplained)
   }
 
   @Test func eachSubscriptionHasOneFirstDelivery() {
@@ -69,7 +126,7 @@ import Testing
     let opening = SessionOpening(session: session, client: client, node: NodeID(1))
     let events = [.sessionOpened(opening), consume, delivery, delivery, consume, delivery]
       .enumerated().map { TimedEvent(at: .zero + .seconds($0), $1) }
-    #expect(StreamSigns(of: events).firstDeliveries == [events[2].at, events[5].at])
+    #expect(HistorySigns(of: events).firstDeliveries == [events[2].at, events[5].at])
   }
 
   @Test func aConfirmIsLateIfItWaitedOrItsPublisherOvertookIt() {
@@ -84,10 +141,10 @@ import Testing
     }
     let confirms = [0, 2, 3, 1].map { Event.completed(OperationID($0), .ok(.confirmed)) }
     var events = (publishes + confirms).map { TimedEvent(at: .zero, $0) }
-    #expect(StreamSigns(of: events).confirmedLate == [messages[1]])
+    #expect(HistorySigns(of: events).confirmedLate == [messages[1]])
     events[6].at = .zero + .seconds(2)
-    #expect(StreamSigns(of: events).confirmedLate == [messages[1], messages[3]])
+    #expect(HistorySigns(of: events).confirmedLate == [messages[1], messages[3]])
     events[4].event = .completed(OperationID(0), .info(.timeout))
-    #expect(StreamSigns(of: events).confirmedLate.contains(messages[0]))
+    #expect(HistorySigns(of: events).confirmedLate.contains(messages[0]))
   }
 }

@@ -121,14 +121,15 @@ import Testing
       ("4.1.1", [.nodeFailure, .manyConsumers], []),
     ] as [(String, [KnownBug.Condition], [String])])
   func aLossMatchesByVersionAndRun(version: String, met: [KnownBug.Condition], bugs: [String]) {
-    let untraced = met + [.divergentCommands, .divergentStates]
-    let match = KnownMatch(finding("at-least-once"), version: version, holds: untraced.contains)
-    #expect(match.bugs.map(\.scenario) == bugs)
-    let agreeing = KnownMatch(finding("at-least-once"), version: version, holds: met.contains)
-    #expect(agreeing.bugs.isEmpty, "neither bug explains a loss if the replicas' traces agree")
+    let match = KnownMatch(finding("at-least-once"), version: version, holds: met.contains)
+    #expect(match.bugs.map(\.scenario) == bugs + ["outdated-ack"])
+    let untraced = KnownMatch(
+      finding("at-least-once"), version: version, holds: met.contains,
+      explains: { $0.signs.isEmpty })
+    #expect(untraced.bugs.isEmpty && untraced.leads == match.bugs)
     #expect(
       match.text.contains("matches #13971, fixed in 4.1.1") == bugs.contains("many-consumers"))
-    #expect(match.text.contains("no known match") == bugs.isEmpty)
+    #expect(untraced.text.contains("no known match"))
   }
 
   @Test(arguments: [("delete_and_terminate", ["restart-during-delete"]), ("other", [])])
@@ -171,7 +172,8 @@ import Testing
     func matched(_ others: [String], isKnown: Bool) -> TrialFinding {
       var found = finding("replicas-agree")
       found.others = others
-      found.known = KnownMatch(found, version: "4.1.0") { _ in isKnown }
+      found.known = KnownMatch(
+        found, version: "4.1.0", holds: { _ in true }, explains: { _ in isKnown })
       return found
     }
     let first = matched([], isKnown: true)
@@ -185,6 +187,15 @@ import Testing
     let count = VersionCount(
       version: "4.3.6", of: starved, in: [result(starved), result(unconfirmed)])
     #expect([count.reproductions, count.runs] == [1, 2])
+  }
+
+  @Test(arguments: [
+    ("no-orphans", true), ("no-resurrection", false), ("no-internal-errors", false),
+  ])
+  func aKnownStallExplainsNoOtherViolation(other: String, isComplete: Bool) {
+    var stall = finding("progress")
+    (stall.others, stall.hasErrorWithoutCrash) = ([other], other == "no-internal-errors")
+    #expect(KnownMatch(stall, version: "4.3.6") { _ in true }.isComplete == isComplete)
   }
 
   @Test func aKnownCrashDoesNotExplainALossBesideIt() {
@@ -303,5 +314,12 @@ import Testing
       "SIGTERM received", "stoat.a: stops",
     ]
     #expect(LogExcerpt.relevant(in: log, queues: ["stoat.a"]) == [log[0]])
+  }
+}
+
+extension KnownMatch {
+  /// For a run that shows every sign.
+  fileprivate init(_ finding: TrialFinding, version: String, holds: (KnownBug.Condition) -> Bool) {
+    self.init(finding, version: version, holds: holds, explains: { _ in true })
   }
 }

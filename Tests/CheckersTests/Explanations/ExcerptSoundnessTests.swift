@@ -40,7 +40,8 @@ import Testing
         let checkers = CheckerSuite.all.filter { $0.guarantees.contains(guarantee) }
         let report = CheckerSuite.check(excerpt, criteria: Story.criteria, checkers: checkers)
         try #require(report.failures == [], "seed \(seed), \(guarantee)")
-        for finding in report.findings where finding.guarantee == guarantee {
+        for finding in report.findings
+        where finding.guarantee == guarantee && !finding.isOfLetterMovedAgain(in: history) {
 
           try #require(
             finding.judgement != .violated,

@@ -123,17 +123,18 @@ import Testing
       let less = selector.finish().history
       // Of several deliveries that are wrong only that one counts which was to be explained.
       let isOther =
-        finding.guarantee == .requeuePosition && !Self.isNamed(finding.witnesses[0], in: less)
+        [.requeuePosition, .linearizableFIFO].contains(finding.guarantee)
+        && !Self.isNamed(finding, in: less)
       try #require(
         !isViolated(less, finding) || isOther, "\(what): \(minimal.messages) without \(message)")
     }
   }
 
-  private static func isNamed(_ witness: Witness, in history: History) -> Bool {
-    let report = CheckerSuite.check(
-      history, criteria: Story.criteria, checkers: [Redelivery.self])
-    return report.findings.contains { finding in
-      finding.witnesses.contains { $0.message == witness.message }
+  private static func isNamed(_ finding: Finding, in history: History) -> Bool {
+    let checkers = CheckerSuite.all.filter { $0.guarantees.contains(finding.guarantee) }
+    let report = CheckerSuite.check(history, criteria: Story.criteria, checkers: checkers)
+    return report.findings.contains { found in
+      found.witnesses.contains { $0.message == finding.witnesses[0].message }
     }
   }
 

@@ -85,7 +85,7 @@ import Testing
     Outcome.info(.timeout), .info(.nacked), .info(.connectionLost), .info(.runEnded),
   ]) func aPublishInDoubtMayComeOrNot(outcome: Outcome) {
     var story = Story()
-    let (first, second) = (story.publish(0, outcome), story.publish())
+    let (first, second) = (story.publish(0, outcome), story.publish(1))
     story.get(second)
     story.get(first)
     #expect(judgements(story) == [.held, .held])
@@ -226,8 +226,8 @@ import Testing
         story.settle(kept)
         story.settle(other, .requeue, multiple: true)
       } == .violated)
-    // Its ack may have been lost with the session, unless the channel was answered after it; a
-    // proof of emptiness does not say when the broker gave the session up.
+    // Its ack may have been lost with the session, unless the channel was answered after it, or
+    // the queue was empty.
     #expect(
       again { story, kept, _ in
         story.settle(kept)
@@ -244,7 +244,7 @@ import Testing
         story.settle(other, multiple: true)
         story.drained()
         story.lose(session: 2)
-      } == .held)
+      } == .violated)
     #expect(
       again { story, kept, _ in
         story.settle(kept)

@@ -1,3 +1,4 @@
+import CheckerModels
 import Checkers
 import Environment
 import Harness

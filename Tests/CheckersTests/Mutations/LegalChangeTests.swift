@@ -33,7 +33,7 @@ import Testing
       switch self {
       case .dropConfirm: return replaceConfirm(in: &events, by: .timeout, using: &draws) != nil
       case .nack: return nack(&events, using: &draws)
-      case .flag: return events.mayHideDeliveries && flag(&events, using: &draws)
+      case .flag: return flag(&events, using: &draws)
       case .dropProofs:
         events.removeAll {
           if case .broker(let event) = $0.event { event.kind == .drained } else { false }
@@ -87,7 +87,7 @@ import Testing
     }
 
     private func flag(_ events: inout [TimedEvent], using draws: inout SeededGenerator) -> Bool {
-      let unflagged = events.indices.filter {
+      let unflagged = events.indices.dropFirst(events.firstHiddenDelivery).filter {
         if case .delivered(let delivery) = events[$0].event {
           !delivery.receipt.redelivered
         } else {
@@ -130,13 +130,17 @@ import Testing
 }
 
 extension [TimedEvent] {
-  /// Whether a fault or the loss of a session may have hidden a delivery before the run was done.
-  fileprivate var mayHideDeliveries: Bool {
-    prefix { $0.event != .phase(.done) }.contains {
-      switch $0.event {
-      case .fault, .sessionLost: true
-      default: false
+  /// From which event on a fault or a lost consumer may have hidden a delivery.
+  fileprivate var firstHiddenDelivery: Int {
+    let run = prefix { $0.event != .phase(.done) }.map(\.event)
+    let losesConsumer = run.contains { event in
+      guard case .sessionLost(let session, _) = event else { return false }
+      return run.contains { other in
+        guard case .sessionOpened(let opening) = other else { return false }
+        return opening.session == session && [2, 3].contains(opening.client.rawValue)
       }
     }
+    return losesConsumer
+      ? 0 : run.firstIndex { if case .fault = $0 { true } else { false } } ?? count
   }
 }

@@ -64,6 +64,7 @@ import Testing
         == Set(Guarantee.allCases).subtracting([
           .clusterRecovers, .progress, .singleActive, .queueLifecycle,
           .stableOffsets, .noSkips, .routing, .stateMachineSafety, .diskReclaimed,
+          .noInternalErrors,
         ]))
   }
 
@@ -82,10 +83,15 @@ import Testing
       let hits = expected.filter { $0.guarantee == aim }
       try #require(hits.contains { $0.witnesses.contains { mutation.isNamed(by: $0) } }, what)
     }
+    // A mutator that lets time pass also prolongs an outage at the end, and can move the loss of a
+    // session too far from the acks that it lost.
+    let isProlonged =
+      mutation.history.events.last?.at ?? .zero > .zero + Story.criteria.unavailabilityBound
     // Most anomalies also leave the history without a linearization.
     for finding in violated where !LinearizableQueueChecker.guarantees.contains(finding.guarantee) {
       try #require(
-        mutation.admissible.contains(finding.guarantee),
+        mutation.admissible.contains(finding.guarantee)
+          || [.boundedUnavailability, .noResurrection].contains(finding.guarantee) && isProlonged,
         "\(what): \(finding.guarantee) \(finding.witnesses.map(\.text))")
     }
     return Set(violated.map(\.guarantee))

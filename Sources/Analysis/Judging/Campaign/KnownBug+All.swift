@@ -1,3 +1,4 @@
+import Environment
 import Features
 import Harness
 import Operations
@@ -5,6 +6,9 @@ import Operations
 extension KnownBug {
   /// The most harmful first. An entry states only what runs or upstream sources show.
   package static let all = losses + stalls + partitions + crashes + streams + routing
+
+  /// The names by which a nightly file accepts them.
+  package static var names: [String] { (all + foundBySearch).map(\.scenario).uniqued() }
 
   /// The bugs that lose the messages of quorum queues on one of these versions.
   package static func quorumLosses(on versions: [String], upgrading: Bool) -> [KnownBug] {
@@ -29,7 +33,7 @@ extension KnownBug {
       symptoms: [
         .atLeastOnce, .replicasAgree, .flaggedRedelivery, .noOrphans, .stateMachineSafety,
       ],
-      conditions: [.leaderChange, .divergentCommands]),
+      conditions: [.leaderChange], signs: [.divergentCommands, .disputedMessages]),
     KnownBug(
       scenario: "many-consumers",
       title: "Replicas of a quorum queue with many consumers diverge when a follower fails",
@@ -45,7 +49,7 @@ extension KnownBug {
         no broker with only the fix was run.
         """,
       symptoms: [.atLeastOnce, .replicasAgree, .flaggedRedelivery, .stateMachineSafety],
-      conditions: [.nodeFailure, .manyConsumers, .divergentStates]),
+      conditions: [.nodeFailure, .manyConsumers], signs: [.divergenceAtFailure, .disputedMessages]),
     KnownBug(
       scenario: "remove-during-upgrade",
       title: "Removing a member during the upgrade to 4.x breaks a quorum queue for good",
@@ -66,7 +70,7 @@ extension KnownBug {
         The master's transfer drops the synchronised mirror before the new one has the messages. \
         The symptom and the versions match the upstream report.
         """,
-      symptoms: [.atLeastOnce], conditions: [.fault(.drain)]),
+      symptoms: [.atLeastOnce], conditions: [.fault(.drain)], signs: [.backlogLostInMaintenance]),
   ]
 
   private static let stalls = [
@@ -80,7 +84,8 @@ extension KnownBug {
         never activated. The symptom and the versions match the upstream report.
         """,
       symptoms: [.progress],
-      conditions: [.singleActiveConsumer, .stall([.noDeliveries, .starvedConsumer])]),
+      conditions: [.singleActiveConsumer, .stall([.noDeliveries, .starvedConsumer])],
+      signs: [.state(.noActiveConsumer)]),
     KnownBug(
       scenario: "slow-publisher",
       title: "A slow publisher to a quorum queue gets no confirms after a partition",
@@ -90,7 +95,8 @@ extension KnownBug {
         A channel resends publishes that the partition dropped only after 32 are pending. The \
         length of the stall matches the source; no broker with only the fix was run.
         """,
-      symptoms: [.progress], conditions: [.partition, .stall([.noConfirms, .unansweredPublish])]),
+      symptoms: [.progress], conditions: [.partition, .stall([.noConfirms, .unansweredPublish])],
+      signs: [.ignoredPublishes]),
     KnownBug(
       scenario: "surviving-consumer",
       title: "A quorum queue starves a consumer that survives a partition and a leader change",
@@ -101,9 +107,8 @@ extension KnownBug {
         queue's state machine fixes it, also in a cluster.
         """,
       symptoms: [.progress],
-      conditions: [
-        .partition, .stall([.noDeliveries, .starvedConsumer]), .state(.suspectedConsumer),
-      ]),
+      conditions: [.partition, .stall([.noDeliveries, .starvedConsumer])],
+      signs: [.state(.suspectedConsumer)]),
     KnownBug(
       scenario: "leader-change-while-down",
       title: "Quorum queues leave messages stuck unacked after a leader change",
@@ -114,7 +119,7 @@ extension KnownBug {
         with the queue's state machine alone.
         """,
       symptoms: [.noOrphans], required: [.noOrphans],
-      conditions: [.nodeFailure, .state(.suspectedConsumer)]),
+      conditions: [.nodeFailure], signs: [.state(.suspectedConsumer)]),
     KnownBug(
       scenario: "lost-deliveries",
       title: "A quorum queue starves a consumer on a node without a replica after a link is reset",
@@ -127,7 +132,7 @@ extension KnownBug {
       symptoms: [.progress, .noOrphans],
       conditions: [
         .partition, .nodeWithoutReplica, .noCrash, .stall([.noDeliveries, .starvedConsumer]),
-      ]),
+      ], signs: [.disconnectedConsumer]),
     KnownBug(
       scenario: "same-leader-again",
       title: "Quorum queue consumers stall when the same leader is re-elected",
@@ -138,7 +143,7 @@ extension KnownBug {
         A channel resends acks only when it learns of a different leader. This was read from the \
         source; no broker with only that fix was run.
         """,
-      symptoms: [.noOrphans], conditions: [.nodeFailure]),
+      symptoms: [.noOrphans], conditions: [.nodeFailure], signs: [.reelection]),
   ]
 
   private static let partitions = [
@@ -151,7 +156,8 @@ extension KnownBug {
         Mnesia drops a peer as soon as the connection breaks, but no node pauses for so short an \
         outage. The symptom matches the upstream report.
         """,
-      symptoms: [.clusterRecovers], conditions: [.pauseMinority, .partition, .fault(.resetLinks)]),
+      symptoms: [.clusterRecovers], conditions: [.pauseMinority, .partition, .fault(.resetLinks)],
+      signs: [.partitionAtReset]),
     KnownBug(
       scenario: "cut-while-resuming",
       title: "A second partition while a paused node resumes leaves the cluster partitioned",
@@ -160,7 +166,8 @@ extension KnownBug {
       cause: """
         A node that is still resuming does not pause again. The symptom matches the upstream report.
         """,
-      symptoms: [.clusterRecovers], conditions: [.pauseMinority, .secondPartition]),
+      symptoms: [.clusterRecovers], conditions: [.pauseMinority, .secondPartition],
+      signs: [.partitionAfterPause]),
   ]
 
   private static let streams = [
@@ -172,10 +179,8 @@ extension KnownBug {
         "The coordinator forgets the channels of a node that it cannot reach, so it does not "
         + "tell them about later elections.",
       symptoms: [.eventualDrain, .progress, .confirmProtocol],
-      conditions: [
-        .nodeFailure, .stall([.noConfirms, .noDeliveries, .starvedConsumer]),
-        .state(.forgottenListener),
-      ]),
+      conditions: [.nodeFailure, .stall([.noConfirms, .noDeliveries, .starvedConsumer])],
+      signs: [.state(.forgottenListener)]),
     KnownBug(
       scenario: "stream-sequence-gap", queueType: .stream,
       title: "A stream confirms messages that a connection reset between nodes dropped",
@@ -184,7 +189,7 @@ extension KnownBug {
         "A channel resends only to a new leader, which takes the messages for duplicates, "
         + "because later ones were stored in the meantime.",
       symptoms: [.atLeastOnce],
-      conditions: [.partition, .noCrash, .lateConfirms, .state(.streamElection)]),
+      conditions: [.partition, .noCrash], signs: [.lateConfirms, .state(.streamElection)]),
     KnownBug(
       scenario: "stream-skipped-offsets", queueType: .stream,
       title: "A stream reader skips messages that reach its replica while it subscribes",
@@ -192,7 +197,7 @@ extension KnownBug {
       cause:
         "For an offset beyond the end, Osiris reads the index again and starts at its new end. "
         + "A delay between the two reads causes the skip.",
-      symptoms: [.noSkips], conditions: [.skipAtSubscription]),
+      symptoms: [.noSkips], signs: [.skipAtSubscription]),
     KnownBug(
       scenario: "channel-late-reply", queueType: .stream,
       title: "A channel that started the stream coordinator crashes when the coordinator restarts",
@@ -209,7 +214,8 @@ extension KnownBug {
       cause:
         "A channel resends under its confirm numbers, which are ahead of the stream's own "
         + "sequence if it also publishes elsewhere. The versions match the upstream fix.",
-      symptoms: [.atLeastOnce], conditions: [.nodeFailure]),
+      symptoms: [.atLeastOnce], conditions: [.nodeFailure],
+      signs: [.lossesAfterResend, .state(.streamElection)]),
     KnownBug(
       scenario: "stream-election", queueType: .stream,
       title: "Stream readers receive nothing after a leader change",
@@ -218,7 +224,8 @@ extension KnownBug {
       cause:
         "An election restarts every replica, and readers are not attached again. The symptom "
         + "matches the upstream report.",
-      symptoms: [.eventualDrain, .progress], conditions: [.nodeFailure]),
+      symptoms: [.eventualDrain, .progress], conditions: [.nodeFailure],
+      signs: [.starvedSinceElection]),
     KnownBug(
       scenario: "stream-replica-removed", queueType: .stream,
       title: "A stream reader hangs without a cancel when its replica is deleted",
@@ -226,7 +233,8 @@ extension KnownBug {
       fixedIn: [4], isCauseConfirmed: false,
       cause:
         "The coordinator does not tell the reader's channel. The symptom matches the upstream fix.",
-      symptoms: [.progress], conditions: [.fault(.removeMember)]),
+      symptoms: [.progress], conditions: [.fault(.removeMember)],
+      signs: [.starvedOnRemovedReplica]),
     KnownBug(
       scenario: "stream-leader-removed", queueType: .stream,
       title: "A stream reader hangs without a cancel when the leader's replica is deleted",
@@ -234,7 +242,7 @@ extension KnownBug {
       cause:
         "The coordinator's eval_listener reports a deleted member only if it is not the writer.",
       symptoms: [.progress],
-      conditions: [.fault(.removeMember), .leaderChange]),
+      conditions: [.fault(.removeMember), .leaderChange], signs: [.starvedOnRemovedReplica]),
   ]
 
   private static let routing = [
@@ -245,7 +253,7 @@ extension KnownBug {
       fixedIn: [4, 2], isCauseConfirmed: false,
       cause:
         "Khepri's routing index has one entry for both. The symptom matches the upstream report.",
-      symptoms: [.routing], conditions: [.khepri]),
+      symptoms: [.routing], conditions: [.khepri], signs: [.missedRoutes(.siblingUnbound)]),
     KnownBug(
       scenario: "exclusive-partition",
       title: "A partition deletes an exclusive queue and its bindings under a connected consumer",
@@ -254,7 +262,8 @@ extension KnownBug {
       cause:
         "The majority deletes the transient queues of a node that it cannot reach. The symptom "
         + "matches the upstream fix.",
-      symptoms: [.routing], conditions: [.khepri, .partition]),
+      symptoms: [.routing], conditions: [.khepri, .partition],
+      signs: [.missedRoutes(.transientAfterPartition)]),
 
   ]
 

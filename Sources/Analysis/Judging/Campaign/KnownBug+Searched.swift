@@ -24,7 +24,8 @@ extension KnownBug {
       title: "A stream replica with several segments does not start after a power loss",
       links: [], versions: "seen on 4.2.5 and 4.3.6", since: [4], isCauseConfirmed: true,
       cause: "Its first segment is empty. Emptying the files of a killed node has the same effect.",
-      symptoms: [.eventualDrain], conditions: [.fault(.powerLoss)]),
+      symptoms: [.eventualDrain], conditions: [.fault(.powerLoss)],
+      signs: [.logged("failed to get tail of member")]),
     KnownBug(
       scenario: "stream-replica-after-power-loss", queueType: .stream,
       title: "Readers of a stream crash if a power loss has left its first segment empty",
@@ -58,7 +59,7 @@ extension KnownBug {
       title: "Recent publishers get no confirms after their leader is elected again",
       links: [], versions: "seen on 4.2.5 and 4.3.6", since: [4, 2], isCauseConfirmed: false,
       cause: "Inferred from logs and source.", symptoms: [.progress],
-      conditions: [.fault(.powerLoss), .stall([.noConfirms])]),
+      conditions: [.fault(.powerLoss), .stall([.noConfirms])], signs: [.ignoredPublishes]),
     KnownBug(
       scenario: "exclusive-deleted-on-node-up",
       title: "A live exclusive queue is deleted, and crashes when it is declared again",
@@ -99,14 +100,14 @@ extension KnownBug {
       links: ["\(server)/pull/16203"], versions: "seen on 4.2.5; fixed in 4.2.7 and 4.3.1",
       since: [3, 10], fixedIn: [4, 2, 7], alsoFixedIn: [[4, 3, 1]], isCauseConfirmed: false,
       cause: "A trace showed the late subscription, which replaces the leader's own worker.",
-      symptoms: [.eventualDrain, .progress], conditions: [.requiredState(.remoteDeadLetterWorker)]),
+      symptoms: [.eventualDrain, .progress], signs: [.state(.remoteDeadLetterWorker)]),
     KnownBug(
       scenario: "preempted-consumer",
       title: "A single active consumer that dies while it is preempted is activated again",
       links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: true,
       cause: "The return of its last message moves it to the waiting consumers, where it stays.",
       symptoms: [.noOrphans, .eventualDrain, .progress],
-      conditions: [.singleActiveConsumer, .noCrash, .requiredState(.quiescingConsumer)]),
+      conditions: [.singleActiveConsumer, .noCrash], signs: [.state(.quiescingConsumer)]),
     KnownBug(
       scenario: "stream-subscribe-during-retention", queueType: .stream,
       title: "A channel crashes if it subscribes while retention deletes several segments",
@@ -120,7 +121,7 @@ extension KnownBug {
       links: [], versions: "seen on 4.2.5", since: [4], isCauseConfirmed: true,
       cause: "Its call exits with `shutdown`, after which its supervisor does not restart it.",
       symptoms: [.noOrphans, .eventualDrain, .progress],
-      conditions: [.fault(.crashSegmentWriter), .noCrash, .requiredState(.missingReplica)]),
+      conditions: [.fault(.crashSegmentWriter), .noCrash], signs: [.state(.missingReplica)]),
     KnownBug(
       scenario: "outdated-ack",
       title: "A leader commits alone after a follower's longer log was replaced",
@@ -132,14 +133,14 @@ extension KnownBug {
         .stateMachineSafety, .atLeastOnce, .replicasAgree, .flaggedRedelivery, .noOrphans,
         .eventualDrain, .progress,
       ],
-      conditions: [.outdatedAck]),
+      signs: [.outdatedAck, .disputedMessages]),
     KnownBug(
       scenario: "ignored-snapshot",
       title: "A replica with uncommitted entries ignores a snapshot, and stalls for two minutes",
       links: [], versions: "seen on 4.2.5", since: [4], isCauseConfirmed: false,
       cause: "After a term mismatch, it accepts only a snapshot beyond the end of its own log.",
       symptoms: [.noOrphans, .eventualDrain, .progress, .replicasAgree],
-      conditions: [.noCrash, .requiredState(.pendingSnapshot), .requiredState(.outdatedTail)]),
+      conditions: [.noCrash], signs: [.state(.pendingSnapshot), .state(.outdatedTail)]),
     KnownBug(
       scenario: "timer-without-log-writer",
       title: "A leader crashes if a timer of its queue fires while Ra's log writer is down",

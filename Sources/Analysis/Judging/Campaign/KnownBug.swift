@@ -24,18 +24,54 @@ package struct KnownBug: Hashable, Sendable {
     case crashReason(String)
     /// No process of the failing queues crashed.
     case noCrash
-    /// If the replicas' traces are complete, they first differ in this way.
-    case divergentCommands, divergentStates
-    /// The traces of each failing queue show this, and no broken rule that cannot follow from it.
+  }
+
+  /// Evidence that a run has met one bug, and not another with the same symptom. A run without the
+  /// traces, states or logs to show a sign does not have it.
+  package enum Sign: Hashable, Sendable {
+    // In the traces
+
+    /// The replicas first differ in the command at an index.
+    case divergentCommands
+    /// They first differ in their state after a process or node went down or came up.
+    case divergenceAtFailure
+    /// A leader counted replaced entries, and broke no rule that cannot follow from that.
     case outdatedAck
-    /// If the states of the failing queues were saved, they have this sign.
+    /// The replicas disagree about each message that was lost or delivered wrongly.
+    case disputedMessages
+    /// The queue ignored publishes of each stalled publisher as out of sequence.
+    case ignoredPublishes
+    /// The leader lost the connection to a channel, and each starved consumer's node has no
+    /// replica.
+    case disconnectedConsumer
+
+    // In the saved states and the logs
+
     case state(StateSign)
-    /// They were saved, and have it.
-    case requiredState(StateSign)
+    case logged(String)
+    /// One node won the last two elections of the queue.
+    case reelection
+    /// Mnesia first reported a partition within seconds of a connection reset.
+    case partitionAtReset
+    /// It first reported one after a node had paused.
+    case partitionAfterPause
+
+    // In the history
+
     /// Each lost message was confirmed late, as a resent one is.
     case lateConfirms
+    /// The lost messages of each publisher follow its resent ones without a gap.
+    case lossesAfterResend
+    /// The lost messages are all that waited in the queue when its node was drained.
+    case backlogLostInMaintenance
     /// A reader of a stream skipped offsets only when it subscribed.
     case skipAtSubscription
+    /// Each starved reader got its last message before a leader change.
+    case starvedSinceElection
+    /// Each starved reader was on a node whose replica was removed.
+    case starvedOnRemovedReplica
+    /// Each message that missed a queue had such a route.
+    case missedRoutes(RouteTrait)
   }
 
   /// What stoat_state.erl recognises in the states of a queue's processes.
@@ -48,6 +84,8 @@ package struct KnownBug: Hashable, Sendable {
     case suspectedConsumer = "suspected-consumer"
     /// A single active consumer is still being preempted.
     case quiescingConsumer = "quiescing-consumer"
+    /// Consumers wait for a single active consumer, and there is none.
+    case noActiveConsumer = "no-active-consumer"
     /// The leader waits for a replica to accept a snapshot.
     case pendingSnapshot = "pending-snapshot"
     /// A replica's log ends with entries of an earlier term, which it has not applied.
@@ -83,6 +121,8 @@ package struct KnownBug: Hashable, Sendable {
   /// What the run must test, besides the default guarantees and those of the scenario.
   package var required: [Guarantee] = []
   package var conditions: [Condition] = []
+  /// A run must show all of them. A bug without any has a `crashSite`.
+  package var signs: [Sign] = []
 
   /// Such as `#13971, fixed in 4.1.1 (many-consumers)`.
   package var reference: String {
@@ -105,10 +145,37 @@ package struct KnownBug: Hashable, Sendable {
     return ReleaseRange.from(since, before: fix).contains(release)
   }
 
-  /// What it may also violate: replicas that diverge disagree about who holds which message.
+  /// What it may also violate: replicas that diverge disagree about who holds which message, and a
+  /// queue that loses messages is not linearizable.
   package var consequences: [Guarantee] {
-    symptoms.contains(.stateMachineSafety)
-      ? [.linearizableFIFO, .linearizableBag, .noResurrection, .exclusiveHold] : []
+    let ofLoss: [Guarantee] = [.linearizableFIFO, .linearizableBag, .exactlyOnceEffect]
+    if symptoms.contains(.stateMachineSafety) {
+      return ofLoss + [.noResurrection, .exclusiveHold, .channelOrder, .prefetch]
+    }
+    if symptoms == [.routing] { return [.atLeastOnce] }
+    return symptoms.contains(.atLeastOnce) ? ofLoss : []
+  }
+
+  /// Whether it can stop a replica or the cluster, or make replicas diverge, and so stall anyone.
+  package var canBreakQueue: Bool {
+    crashSite != nil || conditions.contains(.fault(.powerLoss)) && queueType == .stream
+      || symptoms.contains { [.stateMachineSafety, .replicasAgree, .clusterRecovers].contains($0) }
+      || signs.contains(.state(.missingReplica))
+  }
+
+  /// Unless its conditions name the stalls, a bug stalls only consumers.
+  package func mayCause(_ stall: LivenessSymptom) -> Bool {
+    func isOfPublishers(_ stall: LivenessSymptom) -> Bool {
+      [.noConfirms, .unansweredPublish].contains(stall)
+    }
+    let named: [LivenessSymptom] = conditions.flatMap { condition -> [LivenessSymptom] in
+      if case .stall(let stalls) = condition { stalls } else { [] }
+    }
+    // The messages of a sequence gap get no confirm until they are lost.
+    if canBreakQueue || signs.contains(.lateConfirms) { return true }
+    return (named.isEmpty ? [.starvedConsumer] : named).contains {
+      isOfPublishers($0) == isOfPublishers(stall)
+    }
   }
 
   /// Whether a run shows the bug's symptoms.

@@ -103,7 +103,10 @@ package struct DistinctViolation {
     case .noResurrection: "acked messages were delivered again"
     case .linearizableBag, .linearizableFIFO: "operations were not linearizable"
     case .exactlyOnceEffect: "messages were processed twice or never"
-    case .eventualDrain: "the final drain did not complete"
+    case .eventualDrain:
+      finding.isOutage
+        ? "nobody was served in a healthy cluster" : "the final drain did not complete"
+    case .noInternalErrors: "the broker closed connections or channels with an internal error"
     case .noOrphans: "messages were stuck unacked"
     case .exclusiveHold: "two consumers held the same message"
     case .channelOrder: "messages were delivered out of order"

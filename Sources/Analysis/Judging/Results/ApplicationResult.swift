@@ -9,7 +9,7 @@ import Scans
 package struct ApplicationResult: Hashable, Sendable, JSONRecord {
   package let programs: [ApplicationRecord.Program]
   /// The most serious first.
-  package let findings: [ApplicationFinding]
+  package internal(set) var findings: [ApplicationFinding]
   /// Nil in the results of a release that did not follow dead letters.
   package var summary: ApplicationSummary?
 

@@ -92,8 +92,8 @@ package struct HistoryJudge: Sendable {
     destroyed = DestroyedQueues(plan, system: header.system)
     faults = FaultEffectTracker(
       header: header, plan: liveness,
-      followsMirrors: plan.criteria.rules.mirroredLossesNeedCause
-        && header.queues.contains { $0.kind == .mirrored })
+      followingMirrorsBy: plan.criteria.rules.mirroredLossesNeedCause
+        && header.queues.contains { $0.kind == .mirrored } ? plan.criteria.rules : nil)
     measuresLatency = ImportedKnowledge(header) == nil
     if folding != nil { unfolded = RecordBuilder(header: header, criteria: plan.criteria) }
     healedSteps = Dictionary(
@@ -211,6 +211,7 @@ package struct HistoryJudge: Sendable {
     run.restoreHoldClaims(of: plan)
     run.requireGroupMinimums(of: plan)
     run.application = attribution.map { ApplicationResult($0, timeline: timeline) }
+    if plan.criteria.rules.outagesNeedConfirm { run.blameOutages(in: plan) }
     run.require(traffic.conclude(), untouched: traffic.untouchedQueues)
     run.discount(timeline.hostOutages, in: plan)
     run.claimIntactMirrors(for: plan.exercises)

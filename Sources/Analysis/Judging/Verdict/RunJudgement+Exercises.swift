@@ -76,6 +76,9 @@ extension RunJudgement {
 extension QueueResult {
   /// Such a queue cannot tell whether a rule held, so it has not exercised any.
   fileprivate var hasIncompleteTraces: Bool {
-    if case .unknown? = finding(.stateMachineSafety)?.judgement { true } else { false }
+    switch finding(.stateMachineSafety)?.judgement {
+    case .unknown?, .notExercised?: true
+    default: false
+    }
   }
 }

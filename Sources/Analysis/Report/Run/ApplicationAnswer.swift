@@ -24,7 +24,10 @@ struct ApplicationAnswer {
       runs.count == 1 ? "" : " in \(some.count) of \(runs.count) runs"
     }
     let answer: String
-    if !failed.isEmpty {
+    if !failed.isEmpty, failed.allSatisfy(\.isOnlyBrokerFailure) {
+      answer =
+        "the broker failed\(share(failed)): " + Self.failures(of: failed, namingBroker: false)
+    } else if !failed.isEmpty {
       answer = "the application did not survive\(share(failed)): " + Self.failures(of: failed)
     } else if let first = open.first {
       answer = "it is unknown whether the application survived\(share(open)): " + Self.doubt(first)
@@ -65,7 +68,7 @@ struct ApplicationAnswer {
     findings.reduce(into: []) { $0.add($1.kind, of: $1.program, count: $1.count, "") }
   }
 
-  private static func failures(of runs: [RunResult]) -> String {
+  private static func failures(of runs: [RunResult], namingBroker: Bool = true) -> String {
     let findings = merged(runs.flatMap(\.applicationFindings).filter { $0.verdict == .invalid })
     var clauses = findings.prefix(3).map { $0.clause(in: runs[0].judgement.application) }
     if findings.count > 3 { clauses.append(Readable.counted(findings.count - 3, "more finding")) }
@@ -74,7 +77,7 @@ struct ApplicationAnswer {
       clauses.insert("the broker lost " + Readable.counted(lost, "confirmed message"), at: 0)
     }
     let others = runs.flatMap(DistinctViolation.all).filter { $0.isRequired && !$0.isLoss }
-    clauses += others.prefix(1).map { "in the broker, " + $0.clause }
+    clauses += others.prefix(1).map { (namingBroker ? "in the broker, " : "") + $0.clause }
     return clauses.joined(separator: "; ")
   }
 
@@ -93,6 +96,11 @@ extension RunResult {
   /// The queue type that was tested; nil unless an application ran.
   var applicationKind: QueueKind? {
     judgement.application == nil ? nil : origin?.plan.application?.kind ?? kinds.last
+  }
+
+  /// Whether a failed run has neither a loss nor a failure of a program.
+  fileprivate var isOnlyBrokerFailure: Bool {
+    lostByBroker == 0 && judgement.application?.verdict != .invalid
   }
 
   var hasApplicationCheck: Bool { origin?.plan.application?.options.checks.isEmpty == false }

@@ -42,8 +42,7 @@ struct SummaryTable {
     rows.append(row("duplicate deliveries", Self.duplicates))
     rows += [count("out of order", .outOfOrder), row("linearizable", Self.linearizable)]
     for name in MeasureCatalogue.keyFigures {
-      let scope = name == .longestUnavailability ? ", cluster-wide" : ""
-      rows.append(count(name.label + scope, name))
+      rows.append(name == .longestUnavailability ? outage : count(name.label, name))
     }
     rows.append(
       row("slowest recovery") { TextTable.Cell(text: Readable.figure($0.recovery(in: run))) })
@@ -88,6 +87,15 @@ struct SummaryTable {
   private func count(_ label: String, _ name: MeasureName) -> TextTable.Row {
     let measure = MeasureCatalogue.measure(name)
     return row(label) { FigureTable.cell(measure, $0.figure(of: measure)) }
+  }
+
+  private var outage: TextTable.Row {
+    let measure = MeasureCatalogue.measure(MeasureName.longestUnavailability)
+    return row(measure.label + ", cluster-wide") { type in
+      var cell = FigureTable.cell(measure, type.figure(of: measure))
+      cell.text = type.outageBound + cell.text
+      return cell
+    }
   }
 
   private func allowed(_ fate: Fate) -> TextTable.Row {
@@ -161,4 +169,14 @@ extension CompareResult {
 
 extension MeasureName {
   var label: String { MeasureCatalogue.measure(self).label }
+}
+
+extension QueueTypeResult {
+  /// The words before its longest outage, if that is only a lower bound.
+  var outageBound: String {
+    let isOpen = queues.contains {
+      $0.figure(.unfinishedOutage) != nil && $0.duration(.longestUnavailability) != nil
+    }
+    return isOpen ? "at least " : ""
+  }
 }

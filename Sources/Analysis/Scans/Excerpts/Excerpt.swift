@@ -176,8 +176,16 @@ package struct Excerpt: Sendable {
       return seen.insert(receipt.message).inserted && receipt.redelivered
     }
     guard isFlaggedAtFirst else { return nil }
+    var publishers: Set<SessionID> = []
     for atom in atoms {
-      if case .sessionLost(let session, _) = atom.timed.event { return session }
+      if case .sessionOpened(let opening) = atom.timed.event,
+        header.clients.contains(where: { $0.id == opening.client && $0.role == .publisher })
+      {
+        publishers.insert(opening.session)
+      }
+      if case .sessionLost(let session, _) = atom.timed.event, !publishers.contains(session) {
+        return session
+      }
     }
     return nil
   }

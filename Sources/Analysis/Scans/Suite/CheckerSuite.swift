@@ -19,7 +19,7 @@ package struct CheckerSuite: Sendable {
     DeliveryProtocol.self, Prefetch.self, Availability.self, LogPatterns.self, Redelivery.self,
     ReplicaAgreement.self, Promotion.self, Orphans.self, SingleActive.self, QueueLifecycle.self,
     ClusterRecovery.self, ProgressChecker.self, StreamChecker.self, RoutingChecker.self,
-    StateMachineSafety.self, DiskSpace.self,
+    StateMachineSafety.self, DiskSpace.self, InternalErrors.self,
   ]
 
   /// The names of all checkers, as on the command line.
@@ -137,8 +137,8 @@ package struct CheckerSuite: Sendable {
         var ackless = rule == LinearizableQueueChecker.self ? ackless.take() : nil
         add(rule, to: &report) { () throws(CheckerFailure) in
           if let found = try ackless?.conclude() { return found }
-          guard let record, let shared else { throw failure }
-          return try rule.check(record, shared)
+          guard let shared else { throw failure }
+          return try shared.report(of: rule)
         }
       }
     }

@@ -11,6 +11,8 @@ import Store
 /// Only these excuse a difference in `stoat verify`. Undoing a correction turns today's result into
 /// the earlier one. A change to what a checker counts or decides needs a new case here.
 enum CheckerCorrection: Hashable, Sendable {
+  // Made after the seventh release.
+  case signRules
   // Made after the sixth release.
   case specificationRules, causeRules
   // Made after the fifth release.
@@ -30,9 +32,10 @@ enum CheckerCorrection: Hashable, Sendable {
   /// The first release wrote history format 1 and no digest of the history. The format of the
   /// history decides, not a version that the results or the environment claim.
   static func made(since recorded: CompareResult, historyFormat: Int) -> [CheckerCorrection] {
-    if recorded.rules >= .specification { return [] }
-    if recorded.rules == .causes { return [.specificationRules] }
-    return [.specificationRules, .causeRules]
+    if recorded.rules >= .signs { return [] }
+    if recorded.rules == .specification { return [.signRules] }
+    if recorded.rules == .causes { return [.signRules, .specificationRules] }
+    return [.signRules, .specificationRules, .causeRules]
       + madeUpToRules4(since: recorded, historyFormat: historyFormat)
   }
 
@@ -57,6 +60,10 @@ enum CheckerCorrection: Hashable, Sendable {
 
   var summary: String {
     switch self {
+    case .signRules:
+      "a release is one instant, a fault excuses only what it reached, an outage lasts until the "
+        + "next "
+        + "confirm, and broker errors count"
     case .specificationRules:
       "linearizability covers pushed deliveries, and claims apply wherever no failure reached"
     case .causeRules:
@@ -89,7 +96,7 @@ enum CheckerCorrection: Hashable, Sendable {
   /// recorded answer where the history has what the change was about, so it remains unconfirmed.
   var isReproduced: Bool {
     switch self {
-    case .specificationRules, .causeRules, .effectRules, .accountRules, .evidenceRules,
+    case .signRules, .specificationRules, .causeRules, .effectRules, .accountRules, .evidenceRules,
       .addedLiveness, .requeuePolicy,
       .timeLimits,
       .addedFigures, .recoveryTimes, .brokerEvents, .shortLoad:
@@ -103,6 +110,7 @@ enum CheckerCorrection: Hashable, Sendable {
   func undo(in result: inout CompareResult, of recheck: ResultRecheck) throws {
     // Reading results.json gives a term the earlier rule if it was recorded as not met.
     if self == .timeLimits { result.expectation = recheck.recorded.expectation }
+    if self == .signRules { result.rules = .specification }
     if self == .specificationRules { result.rules = .causes }
     if self == .causeRules { result.rules = .effects }
     if self == .effectRules { result.rules = .account }
@@ -120,6 +128,7 @@ enum CheckerCorrection: Hashable, Sendable {
     switch self {
     case .requeuePolicy: try Self.requeueToTheBack(in: &result, of: run)
     case .timeLimits: break
+    case .signRules: try Self.judgeWithoutSigns(&result, of: run)
     case .specificationRules: try Self.judgeWithoutSpecification(&result, of: run)
     case .causeRules: try Self.judge(&result, of: run, by: .effects)
     case .effectRules: try Self.judgeWithoutEffects(&result, of: run)
@@ -136,6 +145,22 @@ enum CheckerCorrection: Hashable, Sendable {
     case .sendOrder: first.acceptUnflaggedRepeats(in: &result)
     case .possibleLosses: first.acceptPossibleLosses(in: &result)
     case .witnessChoice: first.acceptWitnesses(in: &result)
+    }
+  }
+
+  private static func judgeWithoutSigns(_ result: inout RunResult, of run: RecheckedRun) throws {
+    let earlier = try judge(&result, of: run, by: .specification)
+    result.judgement.application = earlier.application
+    if result.timeline.mirrorFailures != nil {
+      result.judgement.timeline.mirrorFailures = earlier.timeline.mirrorFailures
+    }
+    for (place, queue) in earlier.queues.enumerated() {
+      result.queues[place].required = queue.required
+      result.queues[place].claimed = queue.claimed
+      result.queues[place].findings.removeAll {
+        $0.guarantee.added == nil && queue.finding($0.guarantee) == nil
+      }
+      result.queues[place].measures.removeAll { queue.figure($0.key) == nil }
     }
   }
 

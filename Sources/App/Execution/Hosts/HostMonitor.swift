@@ -152,7 +152,7 @@ final class HostMonitor: Sendable {
     guard let port = state.withLock({ $0.system })?.nodeLayout.probePort else { return }
     let (peers, start) = (hosts.filter { $0.address != host.address }, clock.now())
     guard let found = try? await host.probe(peers, port: port) else { return }
-    let results: [HostHealth.Sign: Bool] = peers.reduce(into: [:]) {
+    let results: [HostHealth.Sign: Bool] = peers.filter(hasListener).reduce(into: [:]) {
       $0[.path(.init(from: host.host.name, to: $1.host.name))] = found.reached.contains($1.address)
     }
     state.withLock { $0.health.note(results, begunAt: start, at: clock.now()) }
@@ -163,9 +163,15 @@ final class HostMonitor: Sendable {
     guard let port = state.withLock({ $0.system })?.nodeLayout.probePort else { return }
     let start = clock.now()
     let isOpen = await HostProbe.reaches(host.address, port: port)
+    guard hasListener(host) else { return }
     state.withLock {
       $0.health.note([.path(.init(to: host.host.name)): isOpen], begunAt: start, at: clock.now())
     }
+  }
+
+  /// The listener ends with the host's proxy, at the teardown.
+  private func hasListener(_ host: ReachedHost) -> Bool {
+    state.withLock { $0.system }?.processes.relay(on: host.host.name) != nil
   }
 
   /// Any call counts, because an outage can fall between two probes.

@@ -1,3 +1,4 @@
+import Harness
 import Program
 package import Planning
 
@@ -21,8 +22,12 @@ package struct SeedRunner: Sendable {
   }
 
   package func spec(of seed: UInt64) -> RunSpec {
-    let plan = options.simulatedPlan(
+    var plan = options.simulatedPlan(
       seed: seed, drawsFaults: drawsFaults, keepsPartitionHandling: keepsPartitionHandling)
+    // Whether a drawn step can act depends on the others, so the run skips one that cannot.
+    for place in plan.schedule.steps.indices where drawsFaults {
+      plan.schedule.steps[place].isOptional = true
+    }
     return RunSpec(plan: plan, system: system)
   }
 

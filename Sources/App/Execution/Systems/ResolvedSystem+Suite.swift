@@ -20,6 +20,13 @@ extension ResolvedSystem {
     return traced
   }
 
+  /// Whether the traces of this system can hold what Stoat's own clients do to quorum queues.
+  package func canTrace(_ options: PlanOptions) -> Bool {
+    traits.startsRabbitMQ && capabilities.release != nil && capabilities.supports(.option(.trace))
+      && options.applications.isEmpty
+      && options.plan().tracedMessages.map { $0 <= TestPlan.maxTracedMessages } == true
+  }
+
   /// The system with what its nodes' machines offer: their version of RabbitMQ, and FUSE. Hosts
   /// that do not answer are left to the runs, and a dry run contacts none.
   package func surveyed(isDryRun: Bool) async -> ResolvedSystem {

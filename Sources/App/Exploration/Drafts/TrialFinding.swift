@@ -15,7 +15,7 @@ package struct TrialFinding: Hashable, Sendable {
   /// The names of the affected queues; empty if only their type is known.
   package var queues: [String] = []
   package var detail: String
-  /// The first crash at the signature's site. `Triage` sets this and the next four.
+  /// The first crash at the signature's site. `Triage` sets this and what follows.
   var crash: CrashReport?
   /// Of all its crashes, including those that it caused.
   var crashIdentities: Set<String> = []
@@ -23,14 +23,17 @@ package struct TrialFinding: Hashable, Sendable {
   var consequences: [FindingSignature] = []
   /// The ways in which its queues violated `progress`.
   var stalls: Set<LivenessSymptom> = []
+  /// Whether a client saw an internal error while its node logged no crash.
+  var hasErrorWithoutCrash = false
   /// Nil unless the broker is RabbitMQ.
   var known: KnownMatch?
 
   /// Most bugs end in these failures, so they say the least about a cause.
-  private static let symptoms: [String] = [
+  static let symptoms: [String] = [
     Guarantee.clusterRecovers.rawValue, Guarantee.eventualDrain.rawValue,
     Guarantee.progress.rawValue, Guarantee.boundedUnavailability.rawValue,
-    Guarantee.cleanLogs.rawValue, SimulatorViolation.runCompletes,
+    Guarantee.cleanLogs.rawValue, Guarantee.noInternalErrors.rawValue,
+    SimulatorViolation.runCompletes,
     SimulatorViolation.blockedPublisher,
   ]
 

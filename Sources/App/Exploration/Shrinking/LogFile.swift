@@ -19,6 +19,17 @@ package enum LogFile {
     }
   }
 
+  static func paths(of node: NodeID, in directory: String) -> [String] {
+    let folder = "\(directory)/nodes/\(node)/logs"
+    let names = Paths.readableEntries(of: folder) ?? []
+    return names.filter { $0.hasSuffix(".log") }.map { "\(folder)/\($0)" }
+  }
+
+  /// The log that the broker wrote, as opposed to its standard output and the log of its disk.
+  static func brokerLog(of node: NodeID, in directory: String) -> String? {
+    paths(of: node, in: directory).first { !["stdout.log", "disk.log"].contains($0.lastPathName) }
+  }
+
   /// From the first line that was written at `start` or later. A log without times stays whole.
   static func lines(_ log: [String], since start: Int64?) -> [String] {
     func time(_ line: String) -> Int64? { RabbitMQLogTime.unixNanoseconds(of: line[...]) }
@@ -28,17 +39,12 @@ package enum LogFile {
 }
 
 extension FailingRun {
-  /// The log that the broker wrote, as opposed to its standard output and the log of its disk.
+
   package func brokerLog(of node: NodeID) -> [String]? {
-    logFiles(of: node).first { !["stdout.log", "disk.log"].contains($0.lastPathName) }
-      .flatMap(lines(ofLog:))
+    LogFile.brokerLog(of: node, in: directory).flatMap(lines(ofLog:))
   }
 
-  func logFiles(of node: NodeID) -> [String] {
-    let folder = "\(directory)/nodes/\(node)/logs"
-    let names = Paths.readableEntries(of: folder) ?? []
-    return names.filter { $0.hasSuffix(".log") }.map { "\(folder)/\($0)" }
-  }
+  func logFiles(of node: NodeID) -> [String] { LogFile.paths(of: node, in: directory) }
 
   /// The log of a shared cluster may begin with earlier runs, whose lines are left out.
   func lines(ofLog path: String) -> [String]? {

@@ -1,21 +1,28 @@
 import Harness
 import Judging
 
-/// The bugs of the track record that fit a finding's symptom, crash site, version and run. A match
-/// is a lead: only a run on a fixed version can support it.
+/// The bugs of the track record whose signs a finding has.
 struct KnownMatch: Hashable, Sendable {
+  /// What follows from any bug that leaves a queue stuck.
+  private static let stalls = TrialFinding.symptoms + [Guarantee.noOrphans.rawValue]
+
   /// The most specific first.
   let bugs: [KnownBug]
   /// The part of the finding that none of them explains.
   private var unexplained: String?
-  /// The bugs that would fit if the order of events did not matter.
-  var leads: [KnownBug] = []
+  /// The bugs that fit its symptom, version and faults, whether or not it has their signs.
+  let leads: [KnownBug]
 
-  init(_ finding: TrialFinding, version: String, holds: (KnownBug.Condition) -> Bool) {
+  /// `holds` says whether the run met a condition at any time, and `explains` whether it has the
+  /// evidence of a bug.
+  init(
+    _ finding: TrialFinding, version: String, holds: (KnownBug.Condition) -> Bool,
+    explains: (KnownBug) -> Bool
+  ) {
     // A bad return value has no broker frame, so only the reason identifies it.
     let sites = [finding.signature.crashSite, finding.crash?.frame, finding.crash?.reason]
       .compactMap(\.self)
-    let matching = (KnownBug.all + KnownBug.foundBySearch).filter { bug in
+    let fitting = (KnownBug.all + KnownBug.foundBySearch).filter { bug in
       guard bug.affects(version), bug.conditions.allSatisfy(holds) else { return false }
       if let site = bug.crashSite { return sites.contains { $0.contains(site) } }
       // Bindings are the same for all queue types.
@@ -28,14 +35,26 @@ struct KnownMatch: Hashable, Sendable {
             || (finding.isOnlyStall && finding.others.contains(symptom.rawValue))
         }
     }
-    func rank(_ bug: KnownBug) -> Int { bug.crashSite == nil ? bug.conditions.count : .max }
-    bugs = matching.sorted { rank($0) > rank($1) }
-    if !sites.isEmpty, matching.allSatisfy({ $0.crashSite == nil }) {
+    func rank(_ bug: KnownBug) -> Int {
+      bug.crashSite == nil ? bug.conditions.count + bug.signs.count : .max
+    }
+    leads = fitting.sorted { rank($0) > rank($1) }
+    bugs = leads.filter(explains)
+    // A replica that has diverged can crash in its state machine.
+    let crashesByDivergence =
+      finding.crash?.frame.hasPrefix("rabbit_fifo") == true
+      && bugs.contains { $0.symptoms.contains(.stateMachineSafety) }
+    let explained = bugs.flatMap { $0.symptoms + $0.consequences }.map(\.rawValue)
+    if !sites.isEmpty, !crashesByDivergence, bugs.allSatisfy({ $0.crashSite == nil }) {
       unexplained = "The crash"
-    } else if !finding.isOnlyCrash, matching.allSatisfy({ $0.crashSite != nil }) {
+    } else if !finding.isOnlySymptomOfCrash, bugs.allSatisfy({ $0.crashSite != nil }) {
       unexplained = "The violation of " + finding.symptom.guarantee
-    } else if finding.signatures.contains(where: { $0.guarantee == Guarantee.integrity.rawValue }) {
-      unexplained = "The violation of " + Guarantee.integrity.rawValue
+    } else if let other = finding.signatures.map(\.guarantee).first(where: {
+      !explained.contains($0) && !Self.stalls.contains($0)
+    }) {
+      unexplained = "The violation of " + other
+    } else if finding.hasErrorWithoutCrash {
+      unexplained = "The violation of " + Guarantee.noInternalErrors.rawValue
     }
   }
 
@@ -50,7 +69,7 @@ struct KnownMatch: Hashable, Sendable {
 
   var text: String {
     if bugs.isEmpty {
-      let lead = leads.first.map { " It resembles \($0.reference), but not in its timing." }
+      let lead = leads.first.map { " It resembles \($0.reference), but lacks its signs." }
       return "Track record: no known match." + (lead ?? "")
     }
     return "Track record: matches " + bugs.map(\.reference).joined(separator: "; or ")

@@ -2,32 +2,24 @@ import Environment
 import Features
 import Workloads
 import Harness
-import HistoryFormats
 import Judging
 import Operations
-import RunFiles
 import Store
 
 /// Makes one finding of a crash and the crashes that it caused, and looks each finding up in the
 /// track record. Signatures stay as they are, because nightly stores identify findings by them.
-final class Triage {
+struct Triage {
+  /// The log has the clock of its host, which may differ a little.
+  private static let clockSkew = Duration.seconds(2)
+  /// With so many crashes of one node, the history may lack further ones.
+  private static let manyCrashes = 20
+
   private let run: RunResult
   private let plan: TestPlan
-  private let directory: RunDirectory
-  private lazy var states = StateEvidence(in: directory, of: plan.nodes)
-  private lazy var streamSigns = try? StreamSigns(in: directory)
-  /// The run's queues with a witness of every violation; nil if the history cannot be read.
-  private lazy var fullyWitnessed: [QueueResult]? = {
-    var plan = plan
-    plan.criteria.witnessLimit = .max
-    guard let reader = try? HistoryFile.open(directory.history),
-      let judged = try? HistoryCheck(path: directory.path, reader: reader, plan: plan).judged()
-    else { return nil }
-    return RunResult(judged, in: directory.path, environment: [], reproduce: "").queues
-  }()
+  private let evidence: BugEvidence
 
   init(_ run: RunResult, plan: TestPlan, in path: String) {
-    directory = RunDirectory(existing: path)
+    evidence = BugEvidence(run, plan: plan, in: RunDirectory(existing: path))
     self.run = run
     self.plan = plan
   }
@@ -37,44 +29,80 @@ final class Triage {
     let names = plan.queues.map(\.name)
     let reports = run.timeline.unexplainedCrashEvents.compactMap { CrashReport($0, queues: names) }
     return Self.grouping(findings, by: reports).map { finding in
-      func match(_ queues: [String]) -> KnownMatch { self.match(finding, in: queues) }
       var matched = finding
+      matched.crash = finding.crash ?? crashBehind(finding)
       matched.stalls = stalls(of: finding.queues)
-      matched.known = match(finding.queues)
-      matched.known?.exclude(queues: finding.queues.filter { match([$0]).bugs.isEmpty })
+      if finding.signatures.contains(where: { $0.guarantee == Guarantee.noInternalErrors.rawValue })
+      {
+        matched.hasErrorWithoutCrash = crashes(at: evidence.internalErrors(in: finding.queues))
+          .contains([])
+      }
+      var known = match(matched, in: finding.queues)
+      known.exclude(queues: finding.queues.filter { !match(matched, in: [$0]).isComplete })
+      matched.known = known
       return matched
     }
   }
 
-  /// A bug matches only if its conditions precede the symptom; otherwise it is a lead.
+  /// A bug matches only if its conditions precede the symptom, and the run shows its signs.
   private func match(_ finding: TrialFinding, in queues: [String]) -> KnownMatch {
-    let version = run.identity.systemVersion
-    let anyTime = KnownMatch(finding, version: version) {
+    let onset = onset(of: finding, in: queues)
+    return KnownMatch(finding, version: run.identity.systemVersion) {
       holds($0, for: queues, crash: finding.crash, by: .never)
+    } explains: { bug in
+      bug.conditions.allSatisfy { holds($0, for: queues, crash: finding.crash, by: onset) }
+        && bug.signs.allSatisfy { evidence.shows($0, in: queues) }
+        && allStalls(of: queues).allSatisfy(bug.mayCause)
+        && (bug.canBreakQueue || !evidence.hidesLoss(in: queues))
     }
-    if anyTime.bugs.isEmpty { return anyTime }
-    let times = times(of: finding, in: queues)
-    var inTime = KnownMatch(finding, version: version) {
-      !times.hasLossWithoutFailure && !times.lacksDivergence
-        && holds($0, for: queues, crash: finding.crash, by: times.onset)
-    }
-    inTime.leads = anyTime.bugs
-    return inTime
   }
 
-  private func times(of finding: TrialFinding, in names: [String]) -> SymptomTimes {
-    if finding.isOnlyCrash {
-      let all = plan.queues.map(\.name)
-      let first = run.timeline.brokerEvents.first {
-        finding.crash != nil
-          && CrashReport($0.event, queues: all)?.identity == finding.crash?.identity
-      }
-      return SymptomTimes(crashedAt: first?.at ?? .never)
+  /// By when the first violation had occurred.
+  private func onset(of finding: TrialFinding, in names: [String]) -> Instant {
+    guard !finding.isOnlySymptomOfCrash else {
+      let first = datedCrashes.first { $0.report.identity == finding.crash?.identity }
+      return first.map { $0.at + Self.clockSkew } ?? .never
     }
-    let queues = (finding.symptom.isLoss ? fullyWitnessed : nil) ?? run.queues
-    return SymptomTimes(
-      of: finding.symptom, in: queues.filter { names.contains($0.description.name) },
-      under: run.timeline.effects)
+    // A divergence has the time of its entry, which may precede its cause.
+    if finding.symptom.guarantee == Guarantee.stateMachineSafety.rawValue { return .never }
+    return run.queues.filter { names.contains($0.description.name) }.flatMap(\.findings)
+      .filter { $0.guarantee.rawValue == finding.symptom.guarantee }.flatMap(\.witnesses).map(\.to)
+      .min() ?? .never
+  }
+
+  private var datedCrashes: [(at: Instant, report: CrashReport)] {
+    let names = plan.queues.map(\.name)
+    return run.timeline.brokerEvents.compactMap { record in
+      CrashReport(record.event, queues: names).map { (record.at, $0) }
+    }
+  }
+
+  /// The crash that its node logged at each internal error or logged problem of a finding, if that
+  /// is the same for all.
+  private func crashBehind(_ finding: TrialFinding) -> CrashReport? {
+    var moments: [(node: NodeID, at: Instant)] = []
+    if finding.signature.guarantee == Guarantee.cleanLogs.rawValue {
+      for record in run.timeline.brokerEvents where record.event.isLoggedProblem {
+        if let node = record.event.node { moments.append((node, record.at)) }
+      }
+    }
+    if finding.isOnlySymptomOfCrash { moments += evidence.internalErrors(in: finding.queues) }
+    let causes = crashes(at: moments)
+    return causes.first?.first { crash in
+      causes.allSatisfy { $0.contains { $0.identity == crash.identity } }
+    }
+  }
+
+  /// The crashes at each moment. A history keeps only the first ones of a node, so moments after
+  /// those are left out.
+  private func crashes(at moments: [(node: NodeID, at: Instant)]) -> [[CrashReport]] {
+    let all = datedCrashes
+    return moments.compactMap { node, at in
+      let own = all.filter { $0.report.node == node }
+      let near = own.filter { $0.at <= at + Self.clockSkew && at <= $0.at + Self.clockSkew }
+      let isBeyondLog = own.count >= Self.manyCrashes && own.allSatisfy { $0.at < at }
+      return isBeyondLog ? nil : near.map(\.report)
+    }
   }
 
   /// A site may be a library function, so each further broker function behind it is a finding.
@@ -119,27 +147,14 @@ final class Triage {
     }
   }
 
+  private func allStalls(of names: [String]) -> [LivenessSymptom] {
+    run.queues.filter { names.contains($0.description.name) }
+      .flatMap { $0.finding(.progress)?.witnesses ?? [] }.compactMap(\.symptom)
+  }
+
   private func stalls(of names: [String]) -> Set<LivenessSymptom> {
     let queues = run.queues.filter { names.contains($0.description.name) }
     return Set(queues.compactMap { $0.finding(.progress)?.witnesses.first?.symptom })
-  }
-
-  private func tracesAllow(_ divergence: MeasureKey, in names: [String]) -> Bool {
-    let queues = run.queues.filter { names.contains($0.description.name) }
-    return queues.isEmpty
-      || queues.contains { queue in
-        let judgement = queue.finding(.stateMachineSafety)?.judgement
-        return queue.count(divergence) != nil || (judgement != .held && judgement != .violated)
-      }
-  }
-
-  /// One for each violation; nil if they are not available.
-  private func witnesses(of guarantee: Guarantee, in names: [String]) -> [Witness]? {
-    func findings(of queues: [QueueResult]) -> [Finding] {
-      queues.filter { names.contains($0.description.name) }.compactMap { $0.finding(guarantee) }
-    }
-    let isComplete = findings(of: run.queues).allSatisfy { $0.witnesses.count >= $0.violations }
-    return (isComplete ? run.queues : fullyWitnessed).map { findings(of: $0).flatMap(\.witnesses) }
   }
 
   private func holds(
@@ -177,26 +192,23 @@ final class Triage {
       return queues.allSatisfy { $0.groupSize > 0 && $0.groupSize < plan.cluster.nodes }
     case .crashReason(let text): return crash?.hasInReason(text) == true
     case .noCrash: return crash == nil
-    case .outdatedAck:
-      let results = run.queues.filter { names.contains($0.description.name) }
-      return !results.isEmpty && results.allSatisfy(\.failedByOutdatedAck)
-    case .divergentCommands: return tracesAllow(.firstDifferentCommand, in: names)
-    case .divergentStates: return tracesAllow(.firstDifferentState, in: names)
-    case .state(let sign):
-      return queues.isEmpty || queues.contains { states.allows(sign, in: $0.id) }
-    case .requiredState(let sign): return queues.contains { states.has(sign, in: $0.id) }
-    case .lateConfirms:
-      guard let lost = witnesses(of: .atLeastOnce, in: names), let streamSigns else { return false }
-      return lost.compactMap(\.message).allSatisfy(streamSigns.confirmedLate.contains)
-    case .skipAtSubscription:
-      guard let skips = witnesses(of: .noSkips, in: names), let streamSigns else { return false }
-      return skips.map(\.to).allSatisfy(streamSigns.firstDeliveries.contains)
     case .stall(let symptoms): return !stalls(of: names).isDisjoint(with: symptoms)
     }
   }
 }
 
+extension BrokerEvent {
+  fileprivate var isLoggedProblem: Bool {
+    if case .log(.matched)? = evidence { true } else { false }
+  }
+}
+
 extension TrialFinding {
+  /// Whether a crash can be all that is behind it.
+  var isOnlySymptomOfCrash: Bool {
+    [Guarantee.cleanLogs, .noInternalErrors].map(\.rawValue).contains(signature.guarantee)
+  }
+
   /// The signature, with the innermost broker frame as its crash site.
   var title: String {
     var shown = signature
@@ -217,14 +229,5 @@ extension TrialFinding {
       crash.map { "\($0.frame) crashed with the reason \($0.reason)." },
       caused.isEmpty ? nil : "Crashes that followed from it: \(Readable.list(caused)).",
     ].compactMap(\.self)
-  }
-}
-
-extension QueueResult {
-  /// Such an ack explains other violations only if a leader then lacked committed entries.
-  var failedByOutdatedAck: Bool {
-    let found = finding(.stateMachineSafety)?.witnesses.map(\.raftFailure) ?? []
-    return found.compactMap(\.self) == [.lostCommit, .outdatedAck]
-      || found == [.outdatedAck] && deciding.filter(violates) == [.stateMachineSafety]
   }
 }

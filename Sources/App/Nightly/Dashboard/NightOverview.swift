@@ -39,7 +39,7 @@ struct NightOverview {
     if let shard = night.status.shard { facts.append("shard " + shard.description) }
     let eyebrow = Markup(facts.joined(separator: " · "))
     let title: String = "Night " + night.plan.id.description
-    let warnings = summary.warnings.map { DashboardPage.paragraph($0, style: "doubtful") }
+    let warnings = summary.allWarnings.map { DashboardPage.paragraph($0, style: "doubtful") }
     return Markup.tag(
       "header", [:], Markup.tag("p", ["class": "eyebrow"], eyebrow, link),
       Markup.tag("h1", [:], Markup(title)), [verdict].markup(), Markup(joining: warnings))

@@ -1,3 +1,4 @@
+import Environment
 import Judging
 import Operations
 
@@ -14,10 +15,16 @@ extension AcceptedFinding {
     return settings.allSatisfy { tracked.cell.settings.contains($0) }
   }
 
-  /// Whether it matches a finding, and accepts its cause.
-  func covers(_ tracked: TrackedFinding) -> Bool {
+  /// Whether it matches a finding, and accepts its cause. If that is several bugs, `entries` must
+  /// name each of them.
+  func covers(_ tracked: TrackedFinding, with entries: [AcceptedFinding]) -> Bool {
     guard matches(tracked) else { return false }
     let explanation = tracked.explanation
+    if let bug {
+      let names = explanation?.bugNames ?? []
+      return names.contains(bug)
+        && names.allSatisfy { name in entries.contains { $0.bug == name && $0.matches(tracked) } }
+    }
     switch cause {
     case .documented?: return explanation?.kind == .documented
     case .knownBug?: return explanation?.kind == .knownBug
@@ -44,7 +51,25 @@ extension NightSummary {
     return night.plan.accepted.filter { entry in
       // An entry for all documented losses does not go out of date.
       (entry.cause != .documented || entry.finding != nil)
-        && !findings.contains(where: entry.matches)
+        && !findings.contains { finding in
+          entry.matches(finding)
+            && entry.bug.map { finding.explanation?.bugNames.contains($0) == true } != false
+        }
+    }
+  }
+
+  var allWarnings: [String] { warnings + acceptanceWarnings }
+
+  /// A warning for each entry that accepted known bugs tonight without naming one.
+  private var acceptanceWarnings: [String] {
+    night.plan.accepted.filter {
+      $0.cause == .knownBug && $0.bug == nil && !$0.isExpired(in: night.plan)
+    }.compactMap { entry in
+      let covered = findings.filter { $0.isSeenTonight && entry.covers($0, with: []) }
+        .compactMap(\.explanation).flatMap { $0.bugNames.isEmpty ? $0.bugs : $0.bugNames }.uniqued()
+      if covered.isEmpty { return nil }
+      return "an entry with \"cause: known-bug\" accepts any known bug, and covered "
+        + "\(Readable.list(covered)); write one entry with \"bug: NAME\" for each"
     }
   }
 }

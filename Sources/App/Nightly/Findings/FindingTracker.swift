@@ -158,14 +158,15 @@ package struct FindingTracker {
 
   private static func accept(_ entry: inout Entry, by plan: NightPlan) {
     let finding = entry.finding
-    let matching = plan.accepted.filter { $0.covers(finding) }
+    let current = plan.accepted.filter { !$0.isExpired(in: plan) }
+    let matching = plan.accepted.filter { $0.covers(finding, with: current + [$0]) }
     var reason = matching.first { !$0.isExpired(in: plan) }?.reason
     if reason == nil, entry.isExpected {
       reason = "its scenario or \"expect\" allows it; with the option \"expect: verdict\", it fails"
     }
     entry.finding.acceptance = reason
     entry.finding.exceedsAcceptance =
-      matching.isEmpty && plan.accepted.contains { $0.matches(finding) }
+      matching.isEmpty && plan.accepted.contains { $0.bug == nil && $0.matches(finding) }
     entry.finding.expiredAcceptance = reason == nil ? matching.compactMap(\.expires).max() : nil
   }
 

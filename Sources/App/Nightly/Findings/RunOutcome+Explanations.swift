@@ -1,3 +1,4 @@
+import Environment
 import Exploration
 import Features
 import Harness
@@ -34,9 +35,13 @@ extension RunOutcome {
       explanation.kind =
         cause.isDocumented ? .documented : cause.bugs.isEmpty ? .unexplained : .knownBug
       explanation.bugs = cause.bugs.map { "\($0.reference): \($0.title)" }
+      explanation.bugNames = cause.bugs.map(\.scenario).uniqued()
       if explanation.kind == .unexplained {
         explanation.lead =
-          cause.lead.map { "It resembles \($0.reference), which does not explain all of it." }
+          cause.lead.map {
+            "It resembles \($0.reference), but the run has no evidence that this bug explains all "
+              + "of it."
+          }
           ?? run.nearDocumentedLoss(finding.signature)
       }
       if isSelfContained {

@@ -9,7 +9,9 @@ import YAMLDocuments
 /// Reads an entry of a nightly file's `accepted` list.
 struct AcceptedEntry {
   /// Any other key is an option of the cell.
-  static let keys = ["queue-type", "guarantee", "crash", "finding", "cause", "reason", "expires"]
+  static let keys = [
+    "queue-type", "guarantee", "crash", "finding", "cause", "bug", "reason", "expires",
+  ]
   static let guarantees =
     Guarantee.allCases.map(\.rawValue) + [FindingSignature.expectation]
     + ApplicationFinding.Kind.failingPrograms.map(\.signature)
@@ -37,6 +39,7 @@ struct AcceptedEntry {
       case "cause":
         let names = AcceptedFinding.Cause.allCases.map(\.rawValue)
         finding.cause = AcceptedFinding.Cause(rawValue: try Self.choice(text, among: names, reader))
+      case "bug": finding.bug = try Self.choice(text, among: KnownBug.names, reader)
       case "crash": finding.crash = text
       case "finding":
         guard text.utf8.count == 8, text.allSatisfy({ $0.isASCII && $0.isHexDigit }) else {
@@ -49,6 +52,7 @@ struct AcceptedEntry {
       default: finding.reason = text.spaceSeparatedWords.joined(separator: " ")
       }
     }
+    if finding.bug != nil, finding.cause == nil { finding.cause = .knownBug }
     finding.settings = options.map { Cell.Setting($0.name, $0.shown) }
     if let problem = incompleteness {
       throw DocumentError(
@@ -60,6 +64,9 @@ struct AcceptedEntry {
   private var incompleteness: String? {
     if finding.reason.isEmpty {
       return "missing required key \"reason\": say why the finding is accepted"
+    }
+    if finding.bug != nil, finding.cause != .knownBug {
+      return "an entry with \"bug\" accepts that known bug; remove \"cause\""
     }
     let named = [finding.guarantee, finding.crash, finding.finding].contains { $0 != nil }
     if named || finding.queueType != nil || !options.isEmpty || finding.cause ?? .any != .any {

@@ -52,6 +52,7 @@ struct CellBuilder {
     }
     input.plan.seed = seeds[0]
     input.checksLiveness = system.capabilities.supports(.inspection)
+    input.prefersTraces = true
     let flags: [String] = input.checksLiveness ? ["--check-liveness"] : []
     let templates = try RunTemplate.all(input, on: system, notices: notices)
     let words = QueueOptionSecrets.hidden(in: combination.arguments) + flags
@@ -64,7 +65,8 @@ struct CellBuilder {
         settings.removeAll { $0.name == "kinds" }
         settings.append(Cell.Setting("kinds", template.options.kinds[0].displayName))
       }
-      let cell = try cell(of: template, settings: settings, prefix: prefix, words: words)
+      let own = words + (template.options.claimsTraces ? ["--trace"] : [])
+      let cell = try cell(of: template, settings: settings, prefix: prefix, words: own)
       try await check(
         cell.job(seeds[0]).spec.plan, on: system,
         isOptional: combination["scenario"]?.isOptional == true)

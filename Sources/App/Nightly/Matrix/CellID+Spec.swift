@@ -36,7 +36,7 @@ extension CellID {
       distinctions.append("expect " + (expectation ?? expect.lowercased()))
     }
     var normal = spec
-    // A scenario of the suite traces wherever it can.
+    // A night traces wherever it can.
     if written("trace") == nil { normal.system.tracesReplicas = false }
     if hosts != .inFull, let inventory = normal.system.hosts.take()?.inventory {
       distinctions.append("hosts \(inventory.hosts.count)")

@@ -30,6 +30,8 @@ package struct AcceptedFinding: Hashable, Sendable {
   /// The last day on which the entry applies, as `yyyy-mm-dd` in UTC.
   package var expires: String?
   package var cause: Cause?
+  /// The name of the one known bug that it accepts.
+  package var bug: String?
   /// Nil in the nights of earlier releases, whose entries covered every cause.
   package var origin: Origin?
 }

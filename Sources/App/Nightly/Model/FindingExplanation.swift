@@ -15,6 +15,8 @@ package struct FindingExplanation: Hashable, Sendable {
   package var sentence: String
   /// The known bugs that it matches, each with its report and fix.
   package var bugs: [String] = []
+  /// Their names; empty in the records of earlier releases.
+  package var bugNames: [String] = []
   /// An installable version without those bugs, on which the run can be replayed.
   package var fixedVersion: String?
   /// The value of `shrink --finding`; nil if `shrink` needs more than the run's directory.

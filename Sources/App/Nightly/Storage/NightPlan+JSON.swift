@@ -29,8 +29,14 @@ extension NightPlan: JSONRecord {
     entry.reason = try field("reason", \.reason, .string)
     entry.expires = try field("expires", \.expires, .optional(.string))
     entry.cause = try field("cause", \.cause, .optional(.choice), omitting: nil)
+    entry.bug = try field("bug", \.bug, .optional(bug), omitting: nil)
     entry.origin = try field("origin", \.origin, .optional(origin), omitting: nil)
     return entry
+  }
+
+  private static let bug = JSONCodec<String>.object { field in
+    _ = try field("version", { _ in 1 }, .integer(in: 1...1))
+    return try field("name", \.self, .string)
   }
 
   private static let origin = JSONCodec<AcceptedFinding.Origin>.object { field in

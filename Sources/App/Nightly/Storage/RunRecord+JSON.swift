@@ -67,10 +67,12 @@ extension RunOutcome: JSONRecord {
   }
 
   static let explanation = JSONCodec<FindingExplanation>.object { field in
-    _ = try field("version", { $0.lead == nil ? 1 : 2 }, .integer(in: 1...2))
+    _ = try field(
+      "version", { !$0.bugNames.isEmpty ? 3 : $0.lead == nil ? 1 : 2 }, .integer(in: 1...3))
     return try FindingExplanation(
       signature: field("signature", \.signature, .record), kind: field("kind", \.kind, .choice),
       sentence: field("sentence", \.sentence, .string), bugs: field("bugs", \.bugs, .list(.string)),
+      bugNames: field("bug_names", \.bugNames, .list(.string), omitting: []),
       fixedVersion: field("fixed_version", \.fixedVersion, .optional(.string)),
       selector: field("selector", \.selector, .optional(.string)),
       lead: field("lead", \.lead, .optional(.string), omitting: nil))

@@ -125,8 +125,11 @@ struct FindingAdvice {
       let replay = "stoat replay \(directory) --rabbitmq \(version)"
       return ["stoat rabbitmq install \(version) && " + replay]
     case .accept?:
-      let rest = "cause: \(explanation?.kind.rawValue ?? ""), reason: \(kind ?? "")"
-      return group.findings.map { "{finding: \"\($0.id)\", \(rest)}" }
+      let bugs = (explanation?.bugNames ?? []).map { "bug: " + $0 }
+      let causes = bugs.isEmpty ? ["cause: \(explanation?.kind.rawValue ?? "")"] : bugs
+      return group.findings.flatMap { finding in
+        causes.map { "{finding: \"\(finding.id)\", \($0), reason: \(kind ?? "")}" }
+      }
     case .rerun?:
       guard let command = finding.sightings.last?.record.outcome?.reproduce else { return [] }
       let expectation = finding.cell.settings.first { $0.name == "expect" }?.value

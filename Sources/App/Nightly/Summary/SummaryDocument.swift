@@ -24,7 +24,7 @@ private enum SummaryDocument {
       "canary": .string(summary.canary.rawValue),
       "retries": .count(summary.retries),
       "gaps": .texts(summary.gaps),
-      "warnings": .texts(summary.warnings + [summary.rulesWarning].compactMap(\.self)),
+      "warnings": .texts(summary.allWarnings + [summary.rulesWarning].compactMap(\.self)),
       "unused_acceptances": .array(summary.unusedAcceptances.map { .string($0.reason) }),
       "comparison": ["version": 1, "items": .array(summary.comparison.entries.map(entry))],
       "replication": .array(summary.comparison.coverages.map(coverage)),

@@ -110,7 +110,7 @@ struct SummaryScreen {
   }
 
   private var footer: [Block] {
-    var blocks = summary.warnings.map { Block.text("Warning: " + $0) }
+    var blocks = summary.allWarnings.map { Block.text("Warning: " + $0) }
     let unused = summary.unusedAcceptances.map { entry in
       entry.reason + (entry.isExpired(in: summary.night.plan) ? " (expired)" : "")
     }

@@ -12,6 +12,7 @@ extension PlanOptions {
     var seedless = self
     seedless.seed = 0
     seedless.claimsLiveness = false
+    seedless.claimsTraces = false
     seedless.fewestConfirmed = 1
     var plan = seedless.plan()
     plan.generatorVersion = 2

@@ -78,7 +78,7 @@ struct SimulationConsole {
     if inconclusive > 0, !compares || inconclusive == seeds {
       Terminal.say(
         "\(inconclusive) of the passing seeds are inconclusive (verdict unknown), for example "
-          + "because a fault targeted a node that was already down; all their confirmed messages "
+          + "because no fault met any traffic; all their confirmed messages "
           + "are accounted for")
     }
     return report

@@ -54,7 +54,7 @@ package struct ClusterNetwork {
     ).claim(octet: request.octet)
     do throws(RelayError) {
       let topology = try layout.topology(hasPortMapper: request.hasPortMapper)
-      relays = LinkRelays(request.parts(of: topology, layout), clock: clock)
+      relays = LinkRelays(try request.parts(of: topology, layout), clock: clock)
       packetSites = request.needsOwnHosts ? request.packetSites(layout) : []
     } catch {
       await claim.release()
@@ -151,7 +151,7 @@ extension ClusterNetwork.Request {
   /// One relay a host, with the links that begin there.
   fileprivate func parts(
     of topology: NetworkTopology, _ layout: NodeLayout
-  ) -> [LinkRelays.Part] {
+  ) throws(RelayError) -> [LinkRelays.Part] {
     let clients = layout.nodes.map { NetworkTopology.clientName(of: $0.description) }
     var parts = places.enumerated().map { number, place in
       let nodes = layout.nodes(ofSite: number).map(\.description)
@@ -159,6 +159,14 @@ extension ClusterNetwork.Request {
         place.host, place.isController ? nodeExecutable : place.nodeExecutable,
         layout.sites[number].networkDirectory,
         topology.beginning(at: nodes + (place.isController ? clients : [])))
+    }
+    // Hosts with one address share its listener.
+    for (number, place) in places.enumerated()
+    where !place.isController && !parts[number].topology.links.isEmpty
+      && !places[..<number].contains(where: { !$0.isController && $0.address == place.address })
+    {
+      let probe = try layout.probeLink(at: layout.sites[number])
+      parts[number].topology = NetworkTopology(links: parts[number].topology.links + [probe])
     }
     if !places.contains(where: \.isController) {
       parts.append(

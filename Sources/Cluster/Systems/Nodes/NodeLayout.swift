@@ -72,7 +72,8 @@ package struct NodeLayout: Hashable, Sendable {
   package var peerLinkPort: Int { basePort + 1 }
   /// The relay's links from clients.
   package var clientLinkPort: Int { basePort + 2 }
-  /// Nothing listens on it and no fault affects it, so it shows whether hosts reach each other.
+  /// The relay of a remote host listens on it, and no fault affects it. So it shows whether hosts
+  /// reach each other.
   package var probePort: Int { basePort + 3 }
 
   /// All ports that a firewall has to allow.
@@ -147,6 +148,14 @@ package struct NodeLayout: Hashable, Sendable {
           port: UInt16(clientLinkPort)),
         target: target)
     }
+  }
+
+  /// The link that answers probes at a host. Its target is closed, so it carries nothing.
+  func probeLink(at site: Site) throws(RelayError) -> RelayLink {
+    RelayLink(
+      name: "probe", direction: Direction(from: "probe", to: "nowhere"),
+      listen: TCPEndpoint(address: try site.endpoint.address, port: UInt16(probePort)),
+      target: TCPEndpoint(127, UInt8(octet), 255, 253, port: UInt16(probePort)))
   }
 
   /// The links between nodes and from the clients of each node to it; with `hasPortMapper` also

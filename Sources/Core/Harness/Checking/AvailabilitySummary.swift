@@ -54,7 +54,8 @@ package struct AvailabilitySummary: Hashable, Sendable {
   package var longestWithoutKept: MeasureValue
   /// By fault that restores something, in the order of the history.
   package var recoveries: [Recovery]
-  /// For how long an outage was observed that had not ended with the history.
+  /// For how long an outage was observed that had not ended with the history, if it may have been
+  /// the longest.
   package var unfinished: Duration?
 
   /// A summary.
@@ -84,6 +85,8 @@ package struct AvailabilitySummary: Hashable, Sendable {
           ?? .absent("no publish was attempted")),
       measure(.longestWithoutKept, longestWithoutKept),
     ]
+      + (node == nil
+        ? unfinished.map { [Measure(.unfinishedOutage, queue: queue, .duration($0))] } ?? [] : [])
       + recoveries.map { recovery in
         Measure(
           .recovery(recovery.restoration, recovery.fault, node: node), queue: queue,
@@ -102,4 +105,10 @@ extension AvailabilitySummary.Recovery {
     if let after { return wasInterrupted ? .duration(after) : .uninterrupted }
     return wasOffered ? .unfinished : .absent("no publish was attempted after it")
   }
+}
+
+extension MeasureKey {
+  /// For how long an outage was observed that had not ended. The longest outage is then a lower
+  /// bound.
+  package static let unfinishedOutage = MeasureKey.other("unfinished-outage")
 }

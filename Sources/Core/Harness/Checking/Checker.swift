@@ -183,6 +183,10 @@ public struct Witness: Hashable, Sendable {
   package var isAboutOperation = false
   /// Whether no failure that the queue type need not survive reached it. Not stored.
   package var isOutsideFailures = false
+  /// What was special about a route that a message missed. Not stored.
+  package var routeTrait: RouteTrait?
+  /// The client that was stalled or disconnected. Not stored.
+  package var client: ClientID?
   /// The other guarantees that forbid the same. Not stored.
   package var restates: [Guarantee] = []
 

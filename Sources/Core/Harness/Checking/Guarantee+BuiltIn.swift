@@ -45,6 +45,8 @@ extension Guarantee {
   public static var stateMachineSafety: Guarantee { Guarantee(.stateMachineSafety) }
   /// A drained quorum queue frees its disk space, and holds no dead letters.
   public static var diskReclaimed: Guarantee { Guarantee(.diskReclaimed) }
+  /// The broker closes no connection or channel with an internal error, unless a fault reached it.
+  public static var noInternalErrors: Guarantee { Guarantee(.noInternalErrors) }
   /// When the leader of a mirrored queue is gone, the oldest mirror that is left leads it.
   public static var oldestPromoted: Guarantee { Guarantee(.oldestPromoted) }
   /// Once nothing moves any more every unacknowledged message is in the hands of a live session.

@@ -34,6 +34,7 @@ enum BuiltInGuarantee: String, Hashable, Sendable, CaseIterable {
   case routing = "binding-routes"
   case stateMachineSafety = "state-machine-safety"
   case diskReclaimed = "disk-reclaimed"
+  case noInternalErrors = "no-internal-errors"
 }
 
 extension BuiltInGuarantee {
@@ -71,6 +72,7 @@ extension BuiltInGuarantee {
     case .routing: .routing
     case .stateMachineSafety: .stateMachineSafety
     case .diskReclaimed: .diskReclaimed
+    case .noInternalErrors: .noInternalErrors
     }
   }
 }
@@ -125,7 +127,9 @@ extension GuaranteeFacts {
     needs: "a final ack, then a delivery or disturbance",
     violation: "# message was redelivered after its ack had taken effect.",
     "# messages were redelivered after their acks had taken effect.",
-    excerpt: ExcerptRules(.nearest, keeps: [.faults, .disturbances, .consumerLosses, .consumes]))
+    excerpt: ExcerptRules(
+      .nearest, doubts: .all,
+      keeps: [.faults, .disturbances, .consumerLosses, .consumes, .unseenSettlements]))
 
   fileprivate static let exclusiveHold = GuaranteeFacts(
     promise: "one consumer at a time holds a message",
@@ -139,7 +143,9 @@ extension GuaranteeFacts {
     needs: "two first deliveries from one publisher to one channel",
     violation: "# message was delivered out of publish order.",
     "# messages were delivered out of publish order.",
-    evidence: .flags, excerpt: ExcerptRules(.none))
+    evidence: .flags,
+    excerpt: ExcerptRules(
+      .none, doubts: .all, keeps: [.faults, .disturbances, .consumerLosses, .consumes]))
 
   fileprivate static let prefetch = GuaranteeFacts(
     promise: "no consumer holds more unacked messages than its prefetch limit",
@@ -258,6 +264,14 @@ extension GuaranteeFacts {
     excerpt: ExcerptRules(
       .none, reducing: .nothing("its evidence is in storage.json, not in the history"),
       keeps: .faults))
+
+  fileprivate static let noInternalErrors = GuaranteeFacts(
+    promise: "the broker closes no connection or channel with an internal error",
+    needs: "confirmed messages",
+    violation: "# connection or channel was closed with an internal error that no fault explains.",
+    "# connections or channels were closed with an internal error that no fault explains.",
+    excerpt: ExcerptRules(
+      .none, reducing: .nothing("a crash can depend on any earlier operation"), keeps: .faults))
 
   fileprivate static let oldestPromoted = GuaranteeFacts(
     promise: "the oldest surviving mirror is promoted when the leader fails",

@@ -16,7 +16,8 @@ extension Guarantee {
     case .routing: queue.isRoutingTemplate
     case .stableOffsets, .noSkips: queue.isStream
     case .atLeastOnce, .integrity, .channelOrder, .confirmProtocol, .deliveryProtocol,
-      .boundedUnavailability, .eventualDrain, .cleanLogs, .clusterRecovers, .progress:
+      .boundedUnavailability, .eventualDrain, .cleanLogs, .clusterRecovers, .progress,
+      .noInternalErrors:
       true
     default: !queue.isStream || added != nil
     }

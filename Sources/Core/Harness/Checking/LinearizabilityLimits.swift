@@ -7,7 +7,12 @@ extension MeasureKey {
   /// The priority levels of a queue that no message used.
   package static let unusedPriorities = MeasureKey.other("unused-priorities")
 
+  /// The prefetch of a consumer that a failure reached, if that is large.
+  package static let largePrefetch = MeasureKey.other("large-prefetch")
+  /// Deliveries, seen or not, that are legal only because the queue released a channel's messages.
+  package static let releasedDeliveries = MeasureKey.other("released-deliveries")
+
   package static let linearizabilityLimits = [
-    unlimitedDeliveries, unorderedDrops, unusedPriorities,
+    unlimitedDeliveries, unorderedDrops, unusedPriorities, largePrefetch, releasedDeliveries,
   ]
 }

@@ -18,7 +18,7 @@ package enum RulesVersion: Int, Comparable, Sendable {
   /// lasts until the next confirm.
   case signs = 7
 
-  package static let current = specification
+  package static let current = signs
 
   package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
 }
@@ -38,7 +38,22 @@ package struct Rules: Hashable, Sendable {
   /// A claim applies to every message that no failure reached.
   package var claimsOutsideFailures = true
 
+  /// "Linearizable" also answers for what other checkers find that the specification forbids.
+  package var specificationCoversFindings = true
+
+  /// A dead letter that arrives tests the integrity of its source.
+  package var countsDeliveredLetters = true
+  /// An internal error that a client sees is a violation.
+  package var countsInternalErrors = true
+
   // Faults
+  /// A graceful shutdown of all mirrors loses no durable message.
+  package var restartsKeepMessages = true
+
+  /// A partition excuses only the channels that it reached.
+  package var faultsReachChannels = true
+  /// A release of a channel's messages is one instant, and the publishes of a channel are ordered.
+  package var releasesAreInstants = true
   package var clientFaultsSpareNodes = true
   /// Alarms and clock faults are no disturbance.
   package var ignoresHarmlessFaults = true
@@ -66,7 +81,7 @@ package struct Rules: Hashable, Sendable {
   // Liveness
 
   /// An outage lasts until the next confirm, however rarely publishers try.
-  package var outagesNeedConfirm = false
+  package var outagesNeedConfirm = true
   /// A backlog that still shrinks at the deadline is no violation.
   package var followsDrainProgress = true
   package var expectsNacksPerQueue = true

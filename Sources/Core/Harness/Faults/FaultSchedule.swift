@@ -117,6 +117,8 @@ extension FaultSchedule {
   /// Whether a step is optional. The run then repairs whatever the steps leave broken.
   package var hasOptionalSteps: Bool { steps.contains { $0.isOptional } }
 
+  package var hasTriggers: Bool { steps.contains { $0.trigger.occasion != nil } }
+
   package var hasFailpoints: Bool { steps.contains { $0.fault.kind.has(.waitsForCall) } }
 
   /// Whether the data directories must be on the fault-injecting file system.

@@ -47,7 +47,7 @@ public struct Requirements: Hashable, Sendable {
   /// What a queue with the default requirements claims wherever no failure reached it.
   fileprivate static let implied: [Guarantee] = [
     .flaggedRedelivery, .noResurrection, .channelOrder, .exclusiveHold, .prefetch, .linearizableBag,
-    .linearizableFIFO,
+    .linearizableFIFO, .noInternalErrors,
   ]
 
   /// Whether a violation of it counts.
@@ -70,10 +70,12 @@ extension QueuePlan {
   /// What it claims wherever no failure reached it, besides what the plan lists. A workload that
   /// replaces the default requirements implies nothing.
   package var impliedClaims: [Guarantee] {
-    guard !kind.isLog, requirements.concern(.deliveryProtocol) else { return [] }
+    guard requirements.concern(.deliveryProtocol) else { return [] }
     // An unordered queue is the weaker claim, so its waiver covers both.
     let waived = waived + (waived.contains(.linearizableBag) ? [.linearizableFIFO] : [])
-    return Requirements.implied.filter { !requirements.concern($0) && !waived.contains($0) }
+    return (kind.isLog ? [.noInternalErrors] : Requirements.implied).filter {
+      !requirements.concern($0) && !waived.contains($0)
+    }
   }
 
   /// Claims no longer what its kind claims only as long as nothing fails.
@@ -126,7 +128,7 @@ extension [QueuePlan] {
       if isTarget, change.isRequired, change.guarantee.isAboutPublishes { continue }
       self[place].requirements.set(change.guarantee, isRequired: change.isRequired)
       self[place].waived.removeAll { $0 == change.guarantee }
-      if !change.isRequired, Requirements.implied.contains(change.guarantee) {
+      if !change.isRequired, (Requirements.implied + [.progress]).contains(change.guarantee) {
         self[place].waived.append(change.guarantee)
       }
     }

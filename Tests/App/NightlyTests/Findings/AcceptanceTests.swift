@@ -15,19 +15,40 @@ import Testing
     var count = 0
     var isExpected = false
 
-    mutating func add(_ kind: Kind, lead: String? = nil, accepting entries: AcceptedFinding...)
+    mutating func add(
+      _ kind: Kind, lead: String? = nil, bugs: [String] = [], accepting entries: AcceptedFinding...
+    )
       -> NightSummary
     {
       count += 1
       var record = sampleRecord(cell, seed: 1, findings: [sampleLoss])
       record.outcome?.findings[0].isExpected = isExpected
       record.outcome?.explanations = [
-        FindingExplanation(signature: sampleLoss.signature, kind: kind, sentence: "", lead: lead)
+        FindingExplanation(
+          signature: sampleLoss.signature, kind: kind, sentence: "", bugNames: bugs, lead: lead)
       ]
       var night = sampleNight(count, cells: tracker.acceptances.resolve([cell]), records: [record])
       night.plan.accepted = tracker.acceptances.resolve(entries, among: tracker.open)
       return tracker.add(night)
     }
+  }
+
+  @Test(
+    arguments: [(["a"], 0), (["a", "b"], 0), (["c"], 1), (["a", "c"], 1), ([], 1)]
+      as [([String], Int32)])
+  func anEntryAcceptsOnlyTheBugThatItNames(bugs: [String], exitCode: Int32) {
+    var nights = Nights()
+    let named = ["a", "b"].map { AcceptedFinding(reason: "Ours.", cause: .knownBug, bug: $0) }
+    let night = nights.add(
+      bugs.isEmpty ? .unexplained : .knownBug, bugs: bugs, accepting: named[0], named[1])
+    #expect(night.exitCode == exitCode && night.allWarnings == [])
+  }
+
+  @Test func anEntryForAllKnownBugsSaysWhatItCovered() {
+    var nights = Nights()
+    let entry = AcceptedFinding(reason: "Ours.", cause: .knownBug)
+    let night = nights.add(.knownBug, bugs: ["outdated-ack"], accepting: entry)
+    #expect(night.exitCode == 0 && night.allWarnings.map { $0.contains("outdated-ack") } == [true])
   }
 
   @Test(arguments: Kind.allCases, [false, true])

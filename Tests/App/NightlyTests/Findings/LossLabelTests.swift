@@ -147,10 +147,8 @@ import Testing
     return lines.joined(separator: "\n")
   }
 
-  @Test(arguments: [
-    ([3], false), ([11], true), ([35], false), ([11, 35], false), ([3, 11], false),
-  ])
-  func aKnownBugNeedsItsConditionsFirst(seconds: [Int], isKnown: Bool) throws {
+  @Test(arguments: [[3], [11], [35], [11, 35]])
+  func withoutTracesAKnownBugIsOnlyALead(seconds: [Int]) throws {
     var run = try EditedRun(.quorum, Self.crash())
     for second in seconds { run.lose(at: second) }
     let result = try run.result()
@@ -158,7 +156,6 @@ import Testing
     found.findings = Triage(result.run, plan: run.plan, in: "").apply(to: found.findings)
     let cause = FindingCause(
       of: FindingSignature(queueType: .quorum, guarantee: "at-least-once"), in: found)
-    #expect(cause.bugs.map(\.scenario) == (isKnown ? ["uncommitted-tail"] : []))
-    #expect(cause.lead?.scenario == (isKnown ? nil : "uncommitted-tail"))
+    #expect(cause.bugs == [] && cause.lead?.scenario == "uncommitted-tail")
   }
 }

@@ -38,7 +38,7 @@ package struct SpecifiedBroker<Random: RandomNumberGenerator> {
       switch draw(24) {
       case 0...5: movePublish(limit: messages)
       case 6 where open < 2 && connections.count <= messages / 2: connect()
-      case 7 where hasPartitions && draw(10) == 0: partition()
+      case 7 where hasPartitions: movePartition(limit: messages > 6 ? 4 : 1 + draw(20) / 19)
       default:
         if !connections.isEmpty { move(connections.count - 1 - draw(min(3, connections.count))) }
       }
@@ -60,7 +60,7 @@ package struct SpecifiedBroker<Random: RandomNumberGenerator> {
 
   private mutating func connect() {
     history.sessions.append(
-      .init(prefetch: [nil, nil, 0, 1, 1, 2, 3][draw(7)], opened: history.end))
+      .init(prefetch: [nil, nil, 0, 1, 1, 2, 3][draw(7)], opened: history.end, node: 1 + draw(3)))
     connections.append(Connection())
   }
 
@@ -70,19 +70,36 @@ package struct SpecifiedBroker<Random: RandomNumberGenerator> {
       let message = stored.remove(at: place)
       if draw(8) > 0 { history.publishes[message].confirmed = history.end }
     } else if !sent.isEmpty, draw(4) > 0 {
-      let place = draw(sent.count)
+      let channel = history.publishes[sent[draw(sent.count)]].channel
+      let place = sent.firstIndex { history.publishes[$0].channel == channel } ?? 0
       stored.append(sent.remove(at: place))
       apply(.publish(stored[stored.count - 1]))
     } else if history.publishes.count < limit {
       sent.append(history.publishes.count)
-      history.publishes.append(.init(invoked: history.end))
+      history.publishes.append(.init(invoked: history.end, channel: draw(2)))
     }
   }
 
-  private mutating func partition() {
-    history.partitions.append(history.end)
-    if history.kind != .quorum { apply(.recover) }
-    for session in connections.indices where history.kind != .quorum || draw(2) == 0 {
+  /// Begins or heals a partition.
+  private mutating func movePartition(limit: Int) {
+    guard draw(2) == 0, !connections.isEmpty else { return }
+    if let last = history.partitions.last, last.healed == nil {
+      guard draw(3) == 0 else { return }
+      history.partitions[history.partitions.count - 1].healed = history.end
+      if history.kind != .quorum { return }
+    } else if history.partitions.count < limit {
+      history.partitions.append(.init(node: 1 + draw(3), from: history.end))
+    } else {
+      return
+    }
+    if history.kind == .mirrored { apply(.recover) }
+    for session in connections.indices
+    where history.reaches(history.partitions[history.partitions.count - 1], session)
+      && (history.kind == .mirrored || draw(4) > 0)
+    {
+      let seen = history.sessions[session].answers.compactMap(\.message)
+      let isHeal = history.partitions.last?.healed != nil
+      if isHeal, queue.held[session]?.isDisjoint(with: seen) == false { continue }
       apply(.release(session))
       connections[session].epoch += 1
       let kept = draw(connections[session].answers.count + 1)

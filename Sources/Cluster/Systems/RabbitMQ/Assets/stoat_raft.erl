@@ -9,38 +9,40 @@
 
 -define(STATE, '$1').
 
-%% Each trace message is {raft, Queue, Event, #replica{}}. For a reply, it ends with the term instead.
+%% Returns the hooks. Each trace message is {raft, Queue, Event, #replica{}}. For a reply, it ends with
+%% the term instead.
 trace_calls() ->
     Roles = [recover, recovered, follower, leader, receive_snapshot],
     Inner = {element, 3, ?STATE},
     IsCrash = [{'=/=', '$2', normal}, {'=/=', '$2', shutdown}],
     IsCommit = [{'>', '$2', key(last_applied, ?STATE)},
                 {'=:=', key(leader_id, ?STATE), {element, 2, key(cfg, ?STATE)}}],
-    trace(ra_server, handle_state_enter,
-          [clause(Head, [], Role, ?STATE)
-           || Role <- Roles, Head <- [[Role, ?STATE], [Role, '_', ?STATE]]]),
-    trace(ra_server, process_pre_vote, [clause(['_', '$2', ?STATE], [], '$2', ?STATE)]),
-    trace(ra_server, handle_follower,
-          [clause(['$2', ?STATE], [{'=:=', {element, 1, '$2'}, request_vote_rpc}], '$2', ?STATE),
-           clause([{append_entries_rpc, '$2', '$3', '_', '_', '_', '_'}, ?STATE],
-                  [{'<', '$2', key(current_term, ?STATE)}], {{stale, '$2', '$3'}}, ?STATE)]),
-    trace(ra_server, handle_candidate, [reply('$2', request_vote_result, voter)]),
-    trace(ra_server, handle_leader, [reply({'$3', '$2'}, append_entries_reply, '$3')]),
-    trace(ra_server, apply_to, [clause(['$2', ?STATE, '_'], IsCommit, commit, ?STATE)]),
-    %% A change without a sender is an operator's forced shrink.
-    trace(ra_server, append_cluster_change,
-          [clause(['_', '$2', '_', ?STATE, '_'], [{'=/=', '$2', undefined}],
-                  {{change, key(cluster_index_term, ?STATE)}}, ?STATE)]),
-    trace(ra_server_proc, handle_effect,
-          [clause(['_', {reply, {request_vote_result, '_', true}}, '_', ?STATE, '_'], [], voted, Inner)]),
-    trace(ra_server_proc, terminate, [clause(['$2', '_', ?STATE], IsCrash, {{exit, '$2'}}, Inner)]).
+    [trace(ra_server, handle_state_enter,
+           [clause(Head, [], Role, ?STATE)
+            || Role <- Roles, Head <- [[Role, ?STATE], [Role, '_', ?STATE]]]),
+     trace(ra_server, process_pre_vote, [clause(['_', '$2', ?STATE], [], '$2', ?STATE)]),
+     trace(ra_server, handle_follower,
+           [clause(['$2', ?STATE], [{'=:=', {element, 1, '$2'}, request_vote_rpc}], '$2', ?STATE),
+            clause([{append_entries_rpc, '$2', '$3', '_', '_', '_', '_'}, ?STATE],
+                   [{'<', '$2', key(current_term, ?STATE)}], {{stale, '$2', '$3'}}, ?STATE)]),
+     trace(ra_server, handle_candidate, [reply('$2', request_vote_result, voter)]),
+     trace(ra_server, handle_leader, [reply({'$3', '$2'}, append_entries_reply, '$3')]),
+     trace(ra_server, apply_to, [clause(['$2', ?STATE, '_'], IsCommit, commit, ?STATE)]),
+     %% A change without a sender is an operator's forced shrink.
+     trace(ra_server, append_cluster_change,
+           [clause(['_', '$2', '_', ?STATE, '_'], [{'=/=', '$2', undefined}],
+                   {{change, key(cluster_index_term, ?STATE)}}, ?STATE)]),
+     trace(ra_server_proc, handle_effect,
+           [clause(['_', {reply, {request_vote_result, '_', true}}, '_', ?STATE, '_'], [], voted, Inner)]),
+     trace(ra_server_proc, terminate, [clause(['$2', '_', ?STATE], IsCrash, {{exit, '$2'}}, Inner)])].
 
-%% A function that a release lacks only leaves its events out.
+%% Returns the function's name, after a minus sign if the release lacks it.
 trace(Module, Function, Clauses) ->
     {module, _} = code:ensure_loaded(Module),
-    [erlang:trace_pattern({Module, Function, Arity},
-                          [Clause || {Head, _, _} = Clause <- Clauses, length(Head) =:= Arity], [local])
-     || Arity <- lists:usort([length(Head) || {Head, _, _} <- Clauses])].
+    Counts = [erlang:trace_pattern({Module, Function, Arity},
+                                   [C || {Head, _, _} = C <- Clauses, length(Head) =:= Arity], [local])
+              || Arity <- lists:usort([length(Head) || {Head, _, _} <- Clauses])],
+    [[$- || lists:sum(Counts) =:= 0], atom_to_list(Function)].
 
 clause(Head, Guards, Event, State) ->
     Queue = key(machine_state, State),
@@ -71,9 +73,15 @@ last_written(State) ->
 
 key(Key, State) -> {map_get, Key, State}.
 
-%% Returns the fields of the event's line, or `none`, and what to pass with the replica's next event.
-%% Of a term's commits, only the first with each number of copies and voters has a line.
-fields({{reply, Sender, Reply}, Term}, Seen) -> {none, count(Sender, Reply, Term, Seen)};
+%% Returns the fields of the event's line, `none` or {unread, Record}, and what to pass with the
+%% replica's next event. Of a term's commits, only the first with each number of copies and voters has
+%% a line.
+fields({{reply, Sender, Reply}, Term}, Seen) ->
+    case Reply of
+        {request_vote_result, _, _} -> {none, count(Sender, Reply, Term, Seen)};
+        {append_entries_reply, _, _, _, _, _} -> {none, count(Sender, Reply, Term, Seen)};
+        _ -> unread(element(1, Reply), Seen)
+    end;
 fields({commit, #replica{term = Term, commit = Index, log = Own} = Replica}, #{commit := Last} = Seen)
   when Index > Last ->
     Peers = [Id || {_, Node} = Id <- voters(Replica), Node =/= node()],
@@ -98,7 +106,11 @@ fields({leader, #replica{term = Term, commit = Index} = Replica}, Seen) ->
 fields({Role, #replica{requeued = Count} = Replica}, Seen)
   when Role =:= recover orelse Role =:= follower, is_integer(Count) ->
     {line(Role, [Count], Replica), Seen};
-fields({Event, Replica}, Seen) when is_atom(Event) -> {line(Event, [], Replica), Seen}.
+fields({Event, Replica}, Seen) when is_atom(Event) -> {line(Event, [], Replica), Seen};
+fields({Message, _}, Seen) -> unread(element(1, Message), Seen).
+
+unread(Record, Seen) when is_map_key({unread, Record}, Seen) -> {none, Seen};
+unread(Record, Seen) -> {{unread, Record}, Seen#{{unread, Record} => true}}.
 
 %% Majorities are counted from the replies, not from the leader's own records. A follower's index
 %% counts if its entry is of the leader's term, which shows that their logs match up to there.
@@ -107,10 +119,7 @@ count(voter, {request_vote_result, Term, true}, Term, Seen) ->
 count(Peer, {append_entries_reply, _, _, _, Index, Term}, Term, Seen) -> raise({Peer, Term}, Index, Seen);
 count(Peer, {append_entries_reply, Term, true, _, Index, _}, Term, Seen) ->
     raise({outdated, Peer, Term}, Index, Seen);
-count(voter, _, _, Seen) -> Seen;
-count(_, {append_entries_reply, _, _, _, _, _}, _, Seen) -> Seen;
-%% A reply of an unknown form may cover any index.
-count(Peer, _, Term, Seen) -> Seen#{{Peer, Term} => infinity}.
+count(_, _, _, Seen) -> Seen.
 
 raise(Key, Index, Seen) -> Seen#{Key => max(Index, maps:get(Key, Seen, 0))}.
 

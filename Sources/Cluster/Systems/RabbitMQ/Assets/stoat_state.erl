@@ -126,7 +126,7 @@ write(Numbers) ->
                            [element(4, amqqueue:get_name(Q)), Role, Pid, scrub(State)],
                            [{chars_limit, ?MAX_CHARACTERS_PER_PROCESS}])
              || {_, Q, Parts} <- Sections, {Role, Pid, State} <- Parts],
-    Text = unicode:characters_to_binary(["% stoat-states 2\n", Evidence, Texts]),
+    Text = unicode:characters_to_binary(["% stoat-states 3\n", Evidence, Texts]),
     ok = file:write_file(os:getenv("HOME") ++ "/states.txt",
                          binary:part(Text, 0, min(byte_size(Text), ?MAX_BYTES))),
     <<>>.
@@ -161,6 +161,8 @@ signs(Q, Parts) ->
         {"remote-dead-letter-worker", [W || W <- Workers, node(W) =/= node()] =/= []},
         {"suspected-consumer", [C || C <- Consumers, element(3, C) =:= suspected_down] =/= []},
         {"quiescing-consumer", [C || C <- Consumers, element(3, C) =:= quiescing] =/= []},
+        {"no-active-consumer", [Fifo || Fifo <- records(rabbit_fifo, Leaders), tuple_size(Fifo) >= 15,
+                                      element(10, Fifo) =:= #{}, element(15, Fifo) =/= []] =/= []},
         {"pending-snapshot", find(fun is_awaiting_snapshot/1, Leaders) =/= []},
         {"outdated-tail", find(fun has_outdated_tail/1, Parts) =/= []},
         {"stream-election", [S || S <- Streams, element(3, S) > 1] =/= []},

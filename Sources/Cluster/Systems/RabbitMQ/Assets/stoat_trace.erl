@@ -19,11 +19,11 @@
 
 start() ->
     {module, _} = code:ensure_loaded(ra_server),
+    persistent_term:put(?MODULE, lists:join($,, stoat_raft:trace_calls())),
     Tracer = spawn_opt(fun() -> loop(open([append])) end,
                        [{priority, high}, {message_queue_data, off_heap}]),
     register(?MODULE, Tracer),
     erlang:trace(all, true, [call, arity, {tracer, Tracer}]),
-    stoat_raft:trace_calls(),
     1 = erlang:trace_pattern({ra_server, apply_with, 2}, match_specification(), [local]).
 
 %% Begins the trace of another run.
@@ -76,7 +76,8 @@ open(Modes) ->
     {ok, File} = file:open(os:getenv("HOME") ++ "/replicas.tsv", [raw, binary | Modes]),
     {ok, Bytes} = file:position(File, eof),
     %% The last line of a killed node may be incomplete.
-    write(#trace{file = File, bytes = Bytes, lines = ["\nstoat-trace\t2\n"]}).
+    Trace = #trace{file = File, bytes = Bytes, lines = ["\nstoat-trace\t3\n"]},
+    write(add(["hooks", persistent_term:get(?MODULE), "."], Trace)).
 
 loop(Trace) ->
     receive
@@ -132,8 +133,10 @@ record(Pid, {entry, Queue, Index, Term, Entry, State}, #trace{previous = Previou
 record(Pid, {raft, Queue, Event, Replica}, #trace{queues = Queues, events = Events} = Trace) ->
     {Fields, Seen} = stoat_raft:fields({Event, Replica}, maps:get(Pid, Events, #{})),
     Next = Trace#trace{events = Events#{Pid => Seen}},
-    if Fields =:= none -> Next;
-       true -> add(["raft", integer_to_binary(maps:get(Queue, Queues)) | Fields], Next)
+    case Fields of
+        none -> Next;
+        {unread, Record} -> add(["unread", atom_to_list(Record), "."], Next);
+        _ -> add(["raft", integer_to_binary(maps:get(Queue, Queues)) | Fields], Next)
     end.
 
 %% Returns the leader's time in milliseconds, the command, and the channel that awaits a confirm.

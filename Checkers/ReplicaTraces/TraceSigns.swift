@@ -1,0 +1,86 @@
+import Environment
+package import Harness
+package import Operations
+
+/// What the traces of one queue show of the known bugs.
+package struct TraceSigns {
+  private let entries: [AppliedEntry]
+  private let divergence: LogComparison.Divergence?
+  /// The applications of each index.
+  private let byIndex: [Int: [AppliedEntry]]
+  private let byMessage: [MessageID?: [AppliedEntry]]
+  /// By the index of a message: the entries that report its removal by the entry before them.
+  private var removals: [Int: [AppliedEntry]] = [:]
+
+  /// By the name of a queue.
+  package static func all(in traces: ReplicaTraces, of queues: [String]) -> [String: TraceSigns] {
+    let applied = AppliedEntries(traces)
+    return queues.reduce(into: [:]) { $0[$1] = TraceSigns(applied.logs(of: $1).last ?? []) }
+  }
+
+  private init(_ entries: [AppliedEntry]) {
+    self.entries = entries
+    divergence = LogComparison(entries).divergence
+    byIndex = Dictionary(grouping: entries, by: \.index)
+    byMessage = Dictionary(grouping: entries, by: \.message)
+    for entry in entries {
+      for index in entry.removed { removals[index, default: []].append(entry) }
+    }
+  }
+
+  package var hasDivergentCommands: Bool { divergence?.isOfCommands == true }
+
+  /// Whether the same command left different states, and that command reported a failure or its
+  /// end.
+  package var divergesAtFailure: Bool {
+    guard let divergence, !divergence.isOfCommands, let cause = byIndex[divergence.index]?.first
+    else { return false }
+    return cause.nodes(of: "down") != nil || cause.nodes(of: "nodeup") != nil
+  }
+
+  package var hasDisconnection: Bool {
+    entries.contains { $0.nodes(of: "down") != nil && $0.command.hasSuffix("noconnection}") }
+  }
+
+  package func hasReplica(on node: NodeID) -> Bool { entries.contains { $0.node == node } }
+
+  package func hasIgnoredPublish(of client: ClientID) -> Bool {
+    entries.contains { $0.action == .ignored && $0.message?.client == client }
+  }
+
+  /// Whether the replicas enqueued or removed a message differently.
+  package func disputes(_ message: MessageID) -> Bool {
+    (byMessage[message] ?? []).contains { enqueue in
+      let isEnqueuedAlike = byIndex[enqueue.index, default: []].allSatisfy {
+        $0.hasSameCommand(as: enqueue) && $0.action == enqueue.action
+      }
+      return !isEnqueuedAlike
+        || removals[enqueue.index, default: []].contains { removal in
+          removal.index > divergence?.index ?? .max
+            && byIndex[removal.index, default: []].contains {
+              !$0.isSampled && !$0.removed.contains(enqueue.index)
+            }
+        }
+    }
+  }
+
+  /// Whether a replica removed a message for a consumer on its own node. Consumers get their
+  /// messages from that replica, so this one had received it.
+  package func isSettledLocally(_ message: MessageID) -> Bool {
+    func command(at index: Int, on node: NodeID) -> String {
+      byIndex[index]?.first { $0.node == node }?.command ?? ""
+    }
+    return (byMessage[message] ?? []).flatMap { removals[$0.index] ?? [] }.contains { removal in
+      let settlement = command(at: removal.index - 1, on: removal.node)
+      // What a replica applies again after a restart reaches no consumer.
+      let first = byIndex[removal.index]?.first { $0.node == removal.node }
+      guard settlement.hasPrefix("{settle,"), first?.removed == removal.removed else {
+        return false
+      }
+      // From 4.0 on, a consumer is named by the index of its subscription.
+      let key = Int(settlement.split(separator: ",")[1])
+      let consumer = key.map { command(at: $0, on: removal.node) } ?? settlement
+      return consumer.split(separator: ",").contains { $0.hasPrefix("<0.") }
+    }
+  }
+}

@@ -1,0 +1,163 @@
+import Checkers
+import Environment
+import Harness
+import HistoryFormats
+import Judging
+import Operations
+import RunFiles
+import Store
+import Systems
+import Workloads
+
+/// Looks for the signs of known bugs in the files of a run. It reads each file when it first needs
+/// it, and a file that is missing shows no sign.
+final class BugEvidence {
+  private typealias LogLine = (at: Instant, node: NodeID, line: String)
+
+  /// How long after a reset Mnesia may report the partition.
+  private static let reportDelay = Duration.seconds(10)
+
+  private let run: RunResult
+  private let plan: TestPlan
+  private let directory: RunDirectory
+  private lazy var states = StateEvidence(in: directory, of: plan.nodes)
+  private lazy var history = try? HistorySigns(in: directory)
+  private lazy var traces = (try? directory.readTraces(of: plan.nodes)).map {
+    TraceSigns.all(in: $0, of: plan.queues.filter { $0.kind == .quorum }.map(\.name))
+  }
+  /// The lines of all nodes' logs that have a time, in its order.
+  private lazy var log: [LogLine] = plan.nodes.flatMap(lines).sorted { $0.at < $1.at }
+  /// The run's queues with a witness of every violation; empty if the history cannot be read.
+  private lazy var queues: [QueueResult] = {
+    var plan = plan
+    plan.criteria.witnessLimit = .max
+    guard let reader = try? HistoryFile.open(directory.history),
+      let judged = try? HistoryCheck(path: directory.path, reader: reader, plan: plan).judged()
+    else { return [] }
+    return judged.run.queues
+  }()
+
+  init(_ run: RunResult, plan: TestPlan, in directory: RunDirectory) {
+    self.run = run
+    self.plan = plan
+    self.directory = directory
+  }
+
+  /// Whether one of these queues shows a sign. Without queues, the finding is about the cluster.
+  func shows(_ sign: KnownBug.Sign, in names: [String]) -> Bool {
+    switch sign {
+    case .logged(let text): return firstLine(with: text) != nil
+    case .partitionAtReset:
+      return run.faultCourses.contains { course in
+        guard course.step.name == FaultKind.resetLinks.rawValue, let reset = course.began,
+          let report = partitionReport
+        else { return false }
+        return reset <= report && report <= reset + Self.reportDelay
+      }
+    case .partitionAfterPause:
+      return firstLine(with: "Cluster minority/secondary status detected") ?? .never
+        < partitionReport ?? .always
+    default: return queues.contains { names.contains($0.description.name) && shows(sign, in: $0) }
+    }
+  }
+
+  /// Whether more confirmed messages are missing from one of these queues than it still holds.
+  func hidesLoss(in names: [String]) -> Bool {
+    run.queues.contains { queue in
+      names.contains(queue.description.name) && queue.kind != .stream && queue.unaccounted > 0
+        && queue.unaccounted > history?.leftOver[queue.description.id] ?? .max
+    }
+  }
+
+  /// Where and when the broker closed a session of these queues with an internal error.
+  func internalErrors(in names: [String]) -> [(node: NodeID, at: Instant)] {
+    queues.filter { names.contains($0.description.name) }
+      .flatMap { $0.finding(.noInternalErrors)?.witnesses ?? [] }
+      .compactMap { witness in node(of: witness.client).map { ($0, witness.to) } }
+  }
+
+  private func shows(_ sign: KnownBug.Sign, in queue: QueueResult) -> Bool {
+    func witnesses(of guarantee: Guarantee) -> [Witness] {
+      queue.finding(guarantee)?.witnesses ?? []
+    }
+    var trace: TraceSigns? { traces?[queue.description.name] }
+    let lost = Set(witnesses(of: .atLeastOnce).compactMap(\.message))
+    let stalled = witnesses(of: .progress).compactMap(\.client)
+    func eachStalled(_ holds: (ClientID) -> Bool) -> Bool {
+      !stalled.isEmpty && stalled.allSatisfy(holds)
+    }
+    switch sign {
+    case .divergentCommands: return trace?.hasDivergentCommands == true
+    case .divergenceAtFailure: return trace?.divergesAtFailure == true
+    case .outdatedAck: return queue.failedByOutdatedAck
+    case .disputedMessages:
+      guard let trace else { return false }
+      let failed = queue.deciding.filter(queue.violates).flatMap(witnesses).compactMap(\.message)
+      return failed.allSatisfy(trace.disputes) && !lost.contains(where: trace.isSettledLocally)
+    case .ignoredPublishes: return eachStalled { trace?.hasIgnoredPublish(of: $0) == true }
+    case .disconnectedConsumer:
+      return trace?.hasDisconnection == true
+        && eachStalled { node(of: $0).map { trace?.hasReplica(on: $0) } == false }
+    case .state(let sign): return states.has(sign, in: queue.description.id)
+    case .reelection:
+      let winners = log.filter {
+        $0.line.contains("queue '\(queue.description.name)'")
+          && $0.line.contains("-> leader in term")
+      }.suffix(2).map(\.node)
+      return winners.count == 2 && winners[0] == winners[1]
+    case .lateConfirms: return history?.confirmedLate.isSuperset(of: lost) == true
+    case .lossesAfterResend: return history?.followResends(lost) == true
+    case .backlogLostInMaintenance:
+      return run.faultCourses.contains { course in
+        guard course.step.name == FaultKind.drain.rawValue, let from = course.began,
+          let to = course.last?.at
+        else { return false }
+        return history?.isBacklog(lost, during: from...to) == true
+      }
+    case .skipAtSubscription:
+      return history?.firstDeliveries.isSuperset(of: witnesses(of: .noSkips).map(\.to)) == true
+    case .starvedSinceElection:
+      let elections = run.timeline.effects?.only([.leaderMoved]) ?? FaultEffects()
+      return eachStalled { client in
+        history?.lastDeliveries[client].map { elections.occur(from: $0, to: $0 + .seconds(1)) }
+          == true
+      }
+    case .starvedOnRemovedReplica:
+      let removed = run.faultCourses.filter { $0.step.name == FaultKind.removeMember.rawValue }
+      return eachStalled { node(of: $0).map(removed.flatMap(\.nodes).contains) == true }
+    case .missedRoutes(let trait):
+      return (witnesses(of: .routing) + witnesses(of: .atLeastOnce)).allSatisfy {
+        $0.routeTrait == trait
+      }
+    case .logged, .partitionAtReset, .partitionAfterPause: return shows(sign, in: [])
+    }
+  }
+
+  private func lines(of node: NodeID) -> [LogLine] {
+    let lines = LogFile.brokerLog(of: node, in: directory.path).flatMap(LogFile.lines(of:)) ?? []
+    let origin = run.identity.startedAtUnixNanoseconds
+    return lines.compactMap { line in
+      guard let time = RabbitMQLogTime.unixNanoseconds(of: line[...]), time >= origin else {
+        return nil
+      }
+      return (Instant(nanoseconds: time - origin), node, line)
+    }
+  }
+
+  private var partitionReport: Instant? { firstLine(with: "running_partitioned_network") }
+
+  private func firstLine(with text: String) -> Instant? { log.first { $0.line.contains(text) }?.at }
+
+  private func node(of client: ClientID?) -> NodeID? {
+    plan.clients?.map(\.description).first { $0.id == client }?.node
+  }
+}
+
+extension QueueResult {
+  /// Such an ack explains other violations only if a leader then lacked committed entries.
+  var failedByOutdatedAck: Bool {
+    let found = finding(.stateMachineSafety)?.witnesses.map(\.raftFailure) ?? []
+    return found.compactMap(\.self) == [.lostCommit, .outdatedAck]
+      || found == [.outdatedAck] && deciding.filter(violates) == [.stateMachineSafety]
+  }
+}

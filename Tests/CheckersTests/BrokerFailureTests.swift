@@ -1,0 +1,86 @@
+import Checkers
+import Environment
+import Harness
+import Judging
+import Operations
+import Testing
+
+@testable import Stories
+
+/// Internal errors, and queues that serve nobody.
+@Suite struct BrokerFailureTests {
+  private func closed(with reply: String, after prepare: (inout Story) -> Void = { _ in })
+    -> Judgement?
+  {
+    var story = Story()
+    story.get(story.publish())
+    prepare(&story)
+    story.add(
+      .sessionLost(SessionID(2), reason: SessionLoss("the broker closed the connection: " + reply)))
+    story.drained()
+    return story.check().judgement(.noInternalErrors)
+  }
+
+  @Test(arguments: [
+    ("541 INTERNAL_ERROR", Judgement.violated), ("320 CONNECTION_FORCED", .held),
+    ("406 PRECONDITION_FAILED", .held),
+  ])
+  func onlyAnInternalErrorIsAViolation(reply: String, expected: Judgement) {
+    #expect(closed(with: reply) == expected)
+  }
+
+  @Test(
+    arguments: [
+      ("kill", "start", 0, Judgement.held), ("kill", "start", 600, .violated),
+      ("memory-alarm", "heal", 0, .violated), ("slow-links", "heal", 0, .violated),
+    ])
+  func aFaultExcusesAnErrorOnlyWhereItCanCauseOne(
+    fault: String, repair: String, pause: Int, expected: Judgement
+  ) {
+    let found = closed(with: "541 INTERNAL_ERROR") { story in
+      for (id, name) in zip((0 as UInt32)..., [fault, repair]) {
+        story.fault(id, name, .began)
+        story.fault(id, name, .proved)
+      }
+      story.wait(.seconds(pause))
+    }
+    #expect(found == expected)
+  }
+
+  @Test(arguments: [(1, Judgement.held), (3, .violated)] as [(UInt32, Judgement)])
+  func aClientFaultExcusesOnlyItsOwnNode(node: UInt32, expected: Judgement) {
+    let found = closed(with: "541 INTERNAL_ERROR") { story in
+      let reset = FaultEvent(
+        fault: FaultID(0), name: "reset-clients", stage: .proved, nodes: [NodeID(node)], detail: "")
+      story.add(.fault(reset))
+    }
+    #expect(found == expected)
+  }
+
+  @Test(arguments: [
+    (true, true, Verdict.invalid), (true, false, .unknown), (false, true, .unknown),
+  ])
+  func aQueueThatCannotCountFailsIfItServesNobody(isSilent: Bool, isWell: Bool, expected: Verdict) {
+    var story = Story()
+    story.get(story.publish())
+    story.publish(0, isSilent ? .info(.timeout) : .ok(.confirmed))
+    story.wait(.seconds(300))
+    let counts = EmptinessEvidence(looks: 0, isOpen: true, isWell: isWell)
+    story.add(
+      .broker(BrokerEvent(kind: .undrained, queue: QueueID(0), evidence: .emptiness(counts))))
+    #expect(story.check().judgement(.eventualDrain)?.verdict == expected)
+  }
+
+  @Test(arguments: [("stop", false), ("kill", true)])
+  func onlyAnAbruptEndOfAllMirrorsDocumentsALoss(fault: String, isDocumented: Bool) {
+    var header = Story.header
+    header.queues[0].kind = .mirrored
+    var faults = FaultEffectTracker(header: header, plan: nil, followingMirrorsBy: Rules())
+    for stage in [FaultStage.began, .proved] {
+      let event = FaultEvent(
+        fault: FaultID(0), name: fault, stage: stage, nodes: header.nodes, detail: "")
+      faults.observe(TimedEvent(at: .zero, .fault(event)))
+    }
+    #expect(faults.mirrorFailures?.contains { $0.cause == .everyReplicaFailed } == isDocumented)
+  }
+}
