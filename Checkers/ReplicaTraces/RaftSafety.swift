@@ -6,23 +6,25 @@ import Operations
 /// Ousterhout, 2014, section 5). Each violation rests on lines that are present, so a gap in a
 /// trace causes none.
 struct RaftSafety {
-  struct Violation {
-    let failure: RaftFailure
-    let event: RaftEvent
-    let text: String
-  }
-
   /// The first of each kind, most serious first.
-  var violations: [Violation] {
-    RaftFailure.allCases.compactMap { failure in found.first { $0.failure == failure } }
+  var violations: [Witness] {
+    RaftFailure.allCases.compactMap { failure in found.first { $0.raftFailure == failure } }
   }
 
-  private var found: [Violation] = []
+  private var found: [Witness] = []
+  private let queue: String
+  /// The run's origin in Unix nanoseconds.
+  private let origin: Int64
 
   /// Raft promises nothing of a replica whose data a fault has destroyed. `hasLostData` says
   /// whether that can have happened before an event. Without a `trace`, the events may be of
   /// several logs, and each is checked by itself.
-  init(_ events: [RaftEvent], in trace: RaftTrace?, hasLostData: (RaftEvent) -> Bool) {
+  init(
+    _ events: [RaftEvent], of queue: String, in trace: RaftTrace?, origin: Int64,
+    hasLostData: (RaftEvent) -> Bool
+  ) {
+    self.queue = queue
+    self.origin = origin
     for event in events where event.kind == .commit {
       checkCommit(event, after: trace?.election(of: event.term, by: event.node))
     }
@@ -52,7 +54,10 @@ struct RaftSafety {
   }
 
   private mutating func add(_ failure: RaftFailure, _ event: RaftEvent, _ text: String) {
-    found.append(Violation(failure: failure, event: event, text: "\(event.node) \(text)"))
+    let at = Instant(unixMilliseconds: event.unixMilliseconds, origin: origin)
+    var witness = Witness(from: at, to: at, text: WitnessText("in \(queue), \(event.node) \(text)"))
+    witness.raftFailure = failure
+    found.append(witness)
   }
 
   /// Finds the first leader that lacks a commit of an earlier term. `elections` are in the order of

@@ -58,22 +58,16 @@ package struct StateMachineSafety: RecordChecker {
 
   private func raftViolations(of queue: QueueDescription, in applied: AppliedEntries) -> [Witness] {
     let events = applied.events(of: queue.name)
-    func time(_ event: RaftEvent) -> Instant {
-      Instant(unixMilliseconds: event.unixMilliseconds, origin: header.originUnixNanoseconds)
-    }
     let damaged = faults.effects.only([.dataDestroyed]).incidents.flatMap(\.nodes)
     // The nodes' clocks cannot date a fault, but such a fault ends with a restart.
     let restarts = events.filter { $0.kind == .recover && damaged.contains($0.node) }
       .grouped(by: \.node).compactMap { $0.dropFirst().first }
-    let safety = RaftSafety(events, in: applied.raftTrace(of: queue.name)) { event in
+    let safety = RaftSafety(
+      events, of: queue.name, in: applied.raftTrace(of: queue.name),
+      origin: header.originUnixNanoseconds
+    ) { event in
       restarts.contains { $0.node == event.node && $0.unixMilliseconds <= event.unixMilliseconds }
     }
-    return safety.violations.filter { !applied.blindSpots.mayCause($0.failure) }.map { violation in
-      let at = time(violation.event)
-      var witness = Witness(
-        from: at, to: at, text: WitnessText("in \(queue.name), \(violation.text)"))
-      witness.raftFailure = violation.failure
-      return witness
-    }
+    return safety.violations.filter { $0.raftFailure.map(applied.blindSpots.mayCause) != true }
   }
 }

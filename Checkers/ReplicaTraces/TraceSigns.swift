@@ -64,6 +64,14 @@ package struct TraceSigns {
     }
   }
 
+  /// Whether a message was still in the queue when the replicas diverged, or came later.
+  package func outlastsAgreement(_ message: MessageID) -> Bool {
+    guard let divergence, let enqueues = byMessage[message] else { return false }
+    return enqueues.contains {
+      removals[$0.index, default: []].allSatisfy { $0.index > divergence.index }
+    }
+  }
+
   /// Whether a replica removed a message for a consumer on its own node. Consumers get their
   /// messages from that replica, so this one had received it.
   package func isSettledLocally(_ message: MessageID) -> Bool {

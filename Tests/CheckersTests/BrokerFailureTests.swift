@@ -83,4 +83,35 @@ import Testing
     }
     #expect(faults.mirrorFailures?.contains { $0.cause == .everyReplicaFailed } == isDocumented)
   }
+
+  /// n1 leads, n2 is its synchronised mirror, and n3 has no replica.
+  @Test(
+    arguments: [
+      ("stop", [1, 2, 3], 2, false), ("kill", [1, 2, 3], 2, true), ("stop", [1, 2], 3, true),
+      ("drain", [1], 3, false), ("kill", [1], 3, true),
+    ] as [(String, [UInt32], UInt32, Bool)])
+  func whichPromotionDocumentsALoss(
+    fault: String, targets: [UInt32], promoted: UInt32, isDocumented: Bool
+  ) {
+    var header = Story.header
+    header.queues[0].kind = .mirrored
+    var faults = FaultEffectTracker(header: header, plan: nil, followingMirrorsBy: Rules())
+    let replicas = [1, 2].map { ReplicaSight(node: NodeID($0)) }
+    let events: [Event] = [
+      .broker(BrokerEvent(kind: .leader, node: NodeID(1), queue: QueueID(0))),
+      .broker(
+        BrokerEvent(
+          kind: .replicas, node: NodeID(1), queue: QueueID(0), evidence: .replicas(replicas))),
+      .fault(
+        FaultEvent(
+          fault: FaultID(0), name: fault, stage: .began, nodes: targets.map { NodeID($0) },
+          detail: "")),
+      .broker(BrokerEvent(kind: .leader, node: NodeID(promoted), queue: QueueID(0))),
+    ]
+    for (second, event) in events.enumerated() {
+      faults.observe(TimedEvent(at: .zero + .seconds(second), event))
+    }
+    let causes = faults.mirrorFailures?.map(\.cause)
+    #expect(causes?.contains(.unsynchronisedPromotion) == isDocumented)
+  }
 }

@@ -2,6 +2,8 @@
 messages waited for a consumer. All instants and lengths in nanoseconds.
 """
 
+from recounting import outages
+
 SECOND = 1_000_000_000
 RESTORING = ("heal", "start", "resume")
 FOREVER = float("inf")
@@ -32,8 +34,11 @@ class Lag:
                    for from_, to, lag in self.stalls)
 
 
-def count(ledger, queue):
-    """The figures of a queue that speak of time, for all of its publishers and for each node's."""
+def count(ledger, queue, needs_confirm=False):
+    """The figures of a queue that speak of time, for all of its publishers and for each node's.
+
+    With `needs_confirm`, an outage lasts until the next confirm.
+    """
     history, lag = ledger.history, Lag(ledger.history)
     came = received(history)
     figures = {"most-waiting": _most_waiting(history, queue, came)}
@@ -47,10 +52,16 @@ def count(ledger, queue):
     for node in [None, *nodes]:
         suffix = f"-{node}" if node else ""
         side = [m for m in offered if node in (None, history.clients[m.client]["node"])]
-        spans = _spans(side, end, lambda message: True)
+        if not needs_confirm:
+            spans = _spans(side, end, lambda message: True)
+            kept = _spans(side, end, lambda message: message.id in came)
+            missing = [m.ended for m in side
+                       if m.end == "confirmed" and m.id not in came and m.end_order < end[1]]
+        else:
+            spans, kept, missing = outages.find(history, side, end, came)
         figures["longest-unavailability" + suffix] = _longest(spans, lag)
         figures["longest-without-kept" + suffix] = _longest_without_kept(
-            ledger, side, end, lag, came)
+            ledger, side, kept, missing, lag)
         for event, order in history.faults:
             if event["stage"] == "began" and event["name"] in RESTORING:
                 name = f"recovery-{event['name']}-{event['fault']}{suffix}"
@@ -89,14 +100,12 @@ def _longest(spans, lag):
     return "absent" if lag.may_explain(begin, end) else end - begin
 
 
-def _longest_without_kept(ledger, side, end, lag, came):
+def _longest_without_kept(ledger, side, spans, missing, lag):
     """The same if the confirm of a message counts for nothing that nobody received."""
-    missing = [m.ended for m in side
-               if m.end == "confirmed" and m.id not in came and m.end_order < end[1]]
     if missing and not all(_is_surely_empty(ledger, queue, max(missing))
                            for queue in ledger.ways[side[0].queue]):
         return "absent"
-    return _longest(_spans(side, end, lambda message: message.id in came), lag)
+    return _longest(spans, lag)
 
 
 def _is_surely_empty(ledger, queue, since):

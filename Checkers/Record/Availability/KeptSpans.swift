@@ -21,7 +21,9 @@ package struct KeptSpans: Sendable {
   private var capacity = minCapacity
   /// The longest of the outages that are no longer kept.
   private var longest: Outage?
-  /// When the load ended, if attempts went on until then.
+  /// The confirms after the load that ended no outage.
+  private var lateConfirms: [Entry] = []
+  /// Until when attempts went on after the last outage; nil if they did not.
   var end: Instant?
   /// The longest time between two outages that are joined; nil for any.
   var maxGap: Duration?
@@ -44,6 +46,10 @@ package struct KeptSpans: Sendable {
     capacity = max(Self.minCapacity, 2 * kept.count)
   }
 
+  mutating func addLateConfirm(of message: Int32, at now: Instant) {
+    lateConfirms.append(Entry(outage: Outage(from: now, to: now), message: message))
+  }
+
   /// The last confirm of a message that nobody received.
   package func lastMissing(_ messages: [MessageRecord]) -> Instant? {
     entries.last { $0.isMissing(messages) }?.outage.to
@@ -57,7 +63,9 @@ package struct KeptSpans: Sendable {
       var outage = Outage(from: from ?? entry.outage.from, to: entry.outage.to)
       let isMissing = entry.isMissing(messages)
       let next = place + 1 < entries.count ? entries[place + 1].outage.from : nil
-      if isMissing, next == nil, let end { outage.to = end }
+      if isMissing, next == nil {
+        outage.to = lateConfirms.first { !$0.isMissing(messages) }?.outage.to ?? end ?? outage.to
+      }
       if isMissing, let next, maxGap.map({ next <= outage.to + $0 }) ?? true {
         from = outage.from
       } else {

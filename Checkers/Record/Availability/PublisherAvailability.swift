@@ -43,7 +43,7 @@ package struct PublisherAvailability: Sendable {
   /// The longest pause between attempts that still counts as load.
   private let maxPause: Duration
   /// Under earlier rules, such a pause or the end of the load ended an outage.
-  private let outagesNeedConfirm: Bool
+  let outagesNeedConfirm: Bool
   private var loadSince: Instant?
   private var pending = 0
   private var lastEnd = Instant.always
@@ -121,7 +121,9 @@ package struct PublisherAvailability: Sendable {
   /// the last confirm wait for nothing, so that older publishes of others show no outage.
   mutating func finish(at now: Instant, isServed: Bool) -> Outage? {
     if isServed, let since = unavailableSince, lastAttempt < since { unavailableSince = nil }
-    unfinished = close(at: pending > 0 ? now : lastEnd)
+    let end = pending > 0 ? now : lastEnd
+    if outagesNeedConfirm { spans.end = end }
+    unfinished = close(at: end)
     return unfinished
   }
 

@@ -54,6 +54,9 @@ package struct QueueAvailability: Sendable {
       guard outcome.isConfirmed else { return sides[side].fail(at: now) }
       let outage = sides[side].confirm(at: now, restored: Int(attempt.repairs))
       note(outage, of: side, endedBy: message, messages)
+      if outage == nil, sides[side].outagesNeedConfirm {
+        sides[side].spans.addLateConfirm(of: message, at: now)
+      }
     }
     if outcome.isConfirmed { lastServed = Int(attempt.side) }
     end(side: 0)

@@ -191,7 +191,9 @@ extension RecordBuilder {
     if request.kind == .get, let place = channels[session].unansweredGets.lastIndex(of: number) {
       channels[session].unansweredGets.remove(at: place)
     }
-    if request.outcome == .answered { channels[session].sending.noteLife(after: request.invokedAt) }
+    if request.outcome == .answered, !record.sessions[session].isLost {
+      channels[session].sending.noteLife(after: request.invokedAt)
+    }
     if request.outcome != .failed, request.kind != .drain { proveRequeues(by: number) }
   }
 

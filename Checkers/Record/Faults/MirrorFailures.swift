@@ -45,6 +45,8 @@ struct MirrorTracker: Sendable {
     var polled: [NodeID?: Set<NodeID>]
     /// Those that have failed since.
     var failed: Set<NodeID> = []
+    /// Those of `failed` that still run, because their graceful shutdown has only begun.
+    var stopping: Set<NodeID> = []
     /// When each current replica was first seen.
     var firstSeen: [NodeID: Instant] = [:]
     /// The index of its failure while it has no intact replica.
@@ -83,15 +85,17 @@ struct MirrorTracker: Sendable {
     var poll: BrokerEvent?
     if case .broker(let seen) = event.event { poll = seen }
     let start = poll == nil ? now : ObservedIncidents.onset(seenAt: now, in: FaultEffects(planned))
+    let drained = planned.filter { $0.effect == .leaderMoved && $0.ended == .never }.flatMap(
+      \.nodes)
     for index in queues.indices where poll?.queue == nil || poll?.queue == queues[index].id {
-      if let poll { learn(poll, about: index, from: start, to: now) }
+      if let poll { learn(poll, about: index, drained: drained, from: start, to: now) }
       let scope = EffectScope(type: .mirrored, queue: queues[index].id)
-      func targets(_ isWanted: (FaultEffect) -> Bool) -> [NodeID] {
-        current.filter { isWanted($0.effect) && scope.includes($0) }.flatMap {
+      func targets(_ isWanted: (Incident) -> Bool) -> [NodeID] {
+        current.filter { isWanted($0) && scope.includes($0) }.flatMap {
           $0.nodes.isEmpty ? nodes : Set($0.nodes)
         }
       }
-      let failed = targets { $0 != .nodeKilled }
+      let failed = targets { $0.effect != .nodeKilled }
       // A restarted mirror can rejoin the leader before it sees the other nodes. If the leader
       // fails then, the survivors are partitioned and each promotes itself.
       let queue = queues[index]
@@ -106,13 +110,18 @@ struct MirrorTracker: Sendable {
       }
       let isAbrupt =
         !restartsKeepMessages
-        || !queue.synchronised.isDisjoint(with: targets { $0 != .nodeStopped })
+        || !queue.synchronised.isDisjoint(with: targets { $0.effect != .nodeStopped })
+      let down = targets {
+        $0.effect != .nodeStopped || $0.verified != nil || observed.openIncidents.contains($0)
+      }
+      queues[index].stopping = queue.stopping.union(queue.intact.intersection(failed)).subtracting(
+        down)
       remove(failed, of: index, isAbrupt: isAbrupt, from: start, to: now)
     }
   }
 
   private mutating func learn(
-    _ poll: BrokerEvent, about index: Int, from start: Instant, to now: Instant
+    _ poll: BrokerEvent, about index: Int, drained: [NodeID], from start: Instant, to now: Instant
   ) {
     guard poll.kind == .leader || poll.kind == .replicas, let node = poll.node else { return }
     let queue = queues[index]
@@ -122,6 +131,10 @@ struct MirrorTracker: Sendable {
     for leader in leaders {
       queues[index].polled[leader] = queue.polled[leader] ?? queue.intact.union([leader])
       guard queue.polled[leader] == nil, !queue.intact.contains(leader) else { continue }
+      // Neither a mirror that is about to stop nor a leader in maintenance has lost anything.
+      let isTransfer = drained.contains { queue.polled[$0] != nil && queue.intact.contains($0) }
+      let isComplete = queue.stopping.contains(leader) && queue.synchronised.contains(leader)
+      if restartsKeepMessages, isTransfer || isComplete { continue }
       failures.append(
         MirrorFailure(
           .unsynchronisedPromotion, of: queue.id, from: start,

@@ -257,9 +257,10 @@ package struct PlanOptions: Sendable {
     let isMeasured =
       scenario.isFromLibrary && KnownBug.all.contains { $0.scenario == scenario.name }
     resolved.needsEveryFault = isMeasured && faults.steps.contains(where: \.isOptional)
-    // A boot can outlast the tail. The library's scenarios extend their load instead.
+    // A boot can outlast the tail. The library and the suite have their own timing.
     let awaitsBoot =
-      !scenario.isFromLibrary && !faults.hasOptionalSteps && resolved.loadExtension == .zero
+      !scenario.isFromLibrary && scenario.exercises.isEmpty && !faults.hasOptionalSteps
+      && resolved.loadExtension == .zero
       && faults.steps.contains { $0.fault.kind.startsNode }
     if load == nil, faults.hasTriggers || awaitsBoot, !isMeasured,
       case .tail(let tail) = scenario.ending

@@ -37,7 +37,10 @@ package struct HostProbe: Hashable, Sendable {
   /// A refusal does not count, because a firewall that rejects a connection gives the same error.
   package static func reaches(_ address: String, port: Int) async -> Bool {
     await onOwnThread {
-      guard let descriptor = LocalHost().connected(address, port, timeout) else { return false }
+      guard let descriptor = LocalHost().connected(address, port, timeout) else {
+        // The listener may have accepted and reset the connection already.
+        return errno == ECONNRESET
+      }
       close(descriptor)
       return true
     }

@@ -40,7 +40,9 @@ import Testing
   }
 
   @Test func theFormatsOfRules6Open() async throws {
-    try await expect(0, ["verify", fixtures + "rules-6.tar.gz"])
+    for name in ["rules-6", "rules-7", "signs-1"] {
+      try await expect(0, ["verify", fixtures + name + ".tar.gz"])
+    }
     #expect(try await expect(0, ["check", fixtures + "rules-6.tar.gz"]).contains("only in part"))
     try await expect(2, ["check", fixtures + "export-mark-3.edn"])
   }

@@ -12,9 +12,9 @@ import Testing
 @Suite struct TrialFindingTests {
   private func violation(
     _ queue: String, _ guarantee: String, _ kind: QueueKind = .quorum, site: String? = nil
-  ) -> SignedViolation {
+  ) -> RunFinding {
     let signature = FindingSignature(queueType: kind, guarantee: guarantee, crashSite: site)
-    return SignedViolation(signature, queue: queue, detail: guarantee)
+    return RunFinding(signature, queue: queue, detail: guarantee)
   }
 
   @Test(arguments: [Guarantee.cleanLogs, .replicasAgree, .noOrphans], [true, false])

@@ -68,13 +68,13 @@ import Testing
     }
   }
 
-  /// The load is too short for `progress`, which mirrored queues do not claim either.
+  /// The plans do not claim `progress`, but a queue answers for an outage that outlasts its fault.
   @Test(arguments: [QueueKind.mirrored, .quorum], [true, false])
   func aPublisherThatStaysBlockedFails(kind: QueueKind, isHealed: Bool) throws {
     let faults: Faults = [(3, .memoryAlarm(Self.node(1)))] + (isHealed ? [(5, .heal(nil))] : [])
     #expect(failures(of: try run(faults, seconds: 8, kind: kind)) == [])
     let planted = try run(faults, seconds: 8, kind: kind, bug: "stays-blocked")
-    #expect(failures(of: planted) == [SimulatorViolation.blockedPublisher])
+    #expect(failures(of: planted) == [isHealed ? "progress" : SimulatorViolation.blockedPublisher])
   }
 
   /// The wipe ends the stall, so only the history before it shows the bug.
@@ -85,7 +85,7 @@ import Testing
     ]
     #expect(failures(of: try run(faults, seconds: 34, kind: .quorum)) == [])
     let planted = try run(faults, seconds: 34, kind: .quorum, bug: "stays-blocked")
-    #expect(failures(of: planted) == [SimulatorViolation.blockedPublisher])
+    #expect(failures(of: planted) == ["progress"])
   }
 
   /// The plans of releases excuse a node whose order a restarted home has dropped.

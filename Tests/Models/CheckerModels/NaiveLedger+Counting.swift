@@ -210,7 +210,7 @@ extension NaiveLedger {
       }
       for other in others {
         let endsAtOnce = received.contains { hold in
-          hold.receipt.session == other
+          hold.receipt.session == other && hold.place < later.place
             && hold.settlement.map { $0.place > later.place && $0.at == later.at } ?? false
         }
         if endsAtOnce { continue }
@@ -238,8 +238,7 @@ extension NaiveLedger {
     {
       let message = reception.receipt.message
       guard seen.insert(message).inserted, !reception.receipt.redelivered,
-        let publish = publishes[message], let written = publish.written,
-        written.place < reception.place, publish.isOrdered
+        let publish = publishes[message], let written = publish.written, publish.isOrdered
       else { continue }
       let pair = Pair(
         from: written.session, to: reception.receipt.session, queue: publish.queue)

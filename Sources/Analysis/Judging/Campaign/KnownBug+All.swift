@@ -60,7 +60,8 @@ extension KnownBug {
         The queue keeps the old version of its state machine, which crashes on the commands that \
         channels send once the feature flags are enabled. The crash matches the upstream report.
         """,
-      symptoms: [.cleanLogs], crashSite: "rabbit_fifo_v3", conditions: [.fault(.upgrade)]),
+      symptoms: [.cleanLogs, .eventualDrain, .progress], crashSite: "rabbit_fifo_v3",
+      conditions: [.fault(.upgrade)]),
     KnownBug(
       scenario: "drain-master", queueType: .mirrored,
       title: "Maintenance mode loses the messages of mirrored queues with one mirror",

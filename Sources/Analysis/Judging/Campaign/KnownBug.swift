@@ -53,7 +53,7 @@ package struct KnownBug: Hashable, Sendable {
     case reelection
     /// Mnesia first reported a partition within seconds of a connection reset.
     case partitionAtReset
-    /// It first reported one after a node had paused.
+    /// A node that had paused reported one after it began to resume.
     case partitionAfterPause
 
     // In the history

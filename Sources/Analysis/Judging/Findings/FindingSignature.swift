@@ -35,21 +35,6 @@ package struct FindingSignature: Hashable, Sendable {
   }
 }
 
-/// A failure in one run.
-package struct RunFinding: Hashable, Sendable {
-  package var signature: FindingSignature
-  /// What happened, in one line.
-  package var detail: String
-  /// Whether an expectation predicts it, or it is a documented loss.
-  package var isExpected: Bool
-
-  package init(_ signature: FindingSignature, detail: String, isExpected: Bool = false) {
-    self.signature = signature
-    self.detail = detail
-    self.isExpected = isExpected
-  }
-}
-
 extension FindingSignature: JSONRecord {
   package static let codec = JSONCodec<Self>.object { field in
     var signature = try FindingSignature(

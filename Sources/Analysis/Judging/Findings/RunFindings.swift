@@ -17,9 +17,9 @@ package struct RunFindings: Hashable, Sendable {
   }
 
   /// Those of the run, then those of the control run. A search on real nodes has them per queue.
-  package private(set) var violations: [SignedViolation] = []
+  package private(set) var violations: [RunFinding] = []
   /// In a search, the crashes that no fault explains.
-  package private(set) var crashes: [SignedViolation] = []
+  package private(set) var crashes: [RunFinding] = []
   /// Each signature once: violations first, then unmet expectations.
   package private(set) var findings: [RunFinding] = []
   /// The signatures, without crash sites, that this run tested and did not show.
@@ -39,28 +39,28 @@ package struct RunFindings: Hashable, Sendable {
     let run = result.run
     let excuses = RunExcuses(result, for: purpose)
     let perQueue = purpose == .search && !run.identity.isSimulated
-    for (var violation, queues) in SignedViolation.all(in: run, perQueue: perQueue) {
+    for (var violation, queues) in RunFinding.all(in: run, perQueue: perQueue) {
       violation.exemption = excuses.exemption(of: violation.signature, by: queues)
       violations.append(violation)
     }
     let isSpoiled = result.hostFailure != nil
     for finding in run.judgement.application?.findings(.invalid) ?? [] where !isSpoiled {
       violations.append(
-        SignedViolation(
-          run.signature(of: finding.kind), queue: nil,
+        RunFinding(
+          run.signature(of: finding.kind),
           detail: Readable.printable("\(finding.clause) (\(finding.example))")))
     }
     doubt =
       result.hostFailure.map(RunDoubt.incomplete) ?? excuses.brokenCluster
       ?? RunDoubt(about: run, isExcused: excuses.accepts)
-    if purpose == .search, !isSpoiled { crashes = SignedViolation.unexplainedCrashes(in: run) }
+    if purpose == .search, !isSpoiled { crashes = RunFinding.unexplainedCrashes(in: run) }
     if let control = result.control, purpose != .search {
       add(control, expecting: excuses.controlVerdict)
     }
     for violation in violations {
       add(
         RunFinding(
-          violation.signature, detail: violation.detail, isExpected: violation.exemption != nil))
+          violation.signature, detail: violation.detail, isExpected: violation.isExpected))
     }
     let outcomes = zip(result.expectation?.terms ?? [], result.outcomes ?? [])
     let unmet = purpose == .search || isSpoiled ? [] : outcomes.filter { !$0.1.isMet }
@@ -84,7 +84,7 @@ package struct RunFindings: Hashable, Sendable {
   }
 
   private mutating func add(_ control: RunResult, expecting verdict: Verdict?) {
-    for (var violation, _) in SignedViolation.all(in: control, perQueue: false) {
+    for (var violation, _) in RunFinding.all(in: control, perQueue: false) {
       violation.signature.isControl = true
       violation.exemption = verdict == .invalid ? .expectation : nil
       violations.append(violation)

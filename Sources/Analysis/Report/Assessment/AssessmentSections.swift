@@ -108,7 +108,7 @@ struct AssessmentSections {
     for scenario in assessment.scenarios {
       // The table shows the losses, and the section on bugs the reproductions.
       for result in scenario.results where scenario.bug?.isShown(by: result.run) != true {
-        let shown = DistinctViolation.all(in: result.run).filter {
+        let shown = Violation.all(in: result.run).filter {
           !$0.isLoss || scenario.bug != nil
         }
         var texts = shown.map { Self.words($0) }
@@ -122,7 +122,7 @@ struct AssessmentSections {
     return [lines.isEmpty ? .text("None was found in these runs.") : .list(lines)]
   }
 
-  private static func words(_ violation: DistinctViolation) -> String {
+  private static func words(_ violation: Violation) -> String {
     var text = violation.clause
     if !violation.isAboutLogs { text += " in \(violation.kind.displayName) queues" }
     let status = violation.isRequired ? "" : ", not required"
@@ -174,7 +174,7 @@ struct AssessmentSections {
   private func status(of scenario: AssessedScenario) -> RichText {
     let (hits, runs) = (scenario.reproductions, Readable.counted(scenario.results.count, "run"))
     if let first = hits.first {
-      let symptoms = DistinctViolation.all(in: first.run).filter { !$0.isAboutLogs }.map(\.clause)
+      let symptoms = Violation.all(in: first.run).filter { !$0.isAboutLogs }.map(\.clause)
       let text = "Reproduced in \(hits.count) of \(runs) (\(Readable.list(symptoms))): "
       return RichText.text(text) + links.line(hits)
     }

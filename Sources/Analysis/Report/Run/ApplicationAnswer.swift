@@ -76,7 +76,7 @@ struct ApplicationAnswer {
     if lost > 0 {
       clauses.insert("the broker lost " + Readable.counted(lost, "confirmed message"), at: 0)
     }
-    let others = runs.flatMap(DistinctViolation.all).filter { $0.isRequired && !$0.isLoss }
+    let others = runs.flatMap(Violation.all).filter { $0.isRequired && !$0.isLoss }
     clauses += others.prefix(1).map { (namingBroker ? "in the broker, " : "") + $0.clause }
     return clauses.joined(separator: "; ")
   }

@@ -8,13 +8,13 @@ import Operations
 struct Headline {
   private let result: CompareResult
   private let types: [QueueTypeResult]
-  private let violations: [DistinctViolation]
+  private let violations: [Violation]
   private var run: RunResult { result.run }
 
   init(_ result: CompareResult) {
     self.result = result
     types = result.run.queueTypes
-    violations = DistinctViolation.all(in: result.run)
+    violations = Violation.all(in: result.run)
   }
 
   /// The whole sentence, and then ever fewer of its clauses.
@@ -64,7 +64,7 @@ struct Headline {
     if let crash, signature.guarantee == Guarantee.cleanLogs.rawValue { return crash }
     guard let type = types.first(where: { $0.kind == signature.queueType }),
       let guarantee = run.guarantees.first(where: { $0.rawValue == signature.guarantee }),
-      let violation = DistinctViolation.of(guarantee, in: type)
+      let violation = Violation.of(guarantee, in: type)
     else { return nil }
     let isLossy = guarantee == .atLeastOnce && Self.lost(type) > 0
     let text = isLossy ? losses(of: [type]) : clause(about: violation, isFirst: true)
@@ -125,7 +125,7 @@ struct Headline {
     return stuck.isEmpty ? [] : ["a client of \(Self.names(stuck)) queues had not recovered"]
   }
 
-  private func clause(about violation: DistinctViolation, isFirst: Bool) -> String {
+  private func clause(about violation: Violation, isFirst: Bool) -> String {
     var text = violation.clause
     if !violation.isAboutLogs { text += " in \(run.name(of: violation.kind)) queues" }
     if isFirst, let timing = violation.timing(among: run.faultSpans) { text += " " + timing }

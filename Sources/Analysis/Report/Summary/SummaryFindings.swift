@@ -10,10 +10,10 @@ import Operations
 /// qualify a pass.
 struct SummaryFindings {
   /// The violations to show, other than those of the brokers' logs.
-  let violations: [DistinctViolation]
+  let violations: [Violation]
 
   private let result: CompareResult
-  private let logs: DistinctViolation?
+  private let logs: Violation?
   private let faults: [FaultSpan]
   private let unknowns: [String]
   private let warning: String?
@@ -25,7 +25,7 @@ struct SummaryFindings {
   /// `untested` is the number of guarantees that the run did not test.
   init(_ result: CompareResult, untested: Int) {
     let run = result.run
-    let all = DistinctViolation.all(in: run)
+    let all = Violation.all(in: run)
     let shown = all.filter { $0.isRequired || run.verdict != .invalid }
     self.result = result
     violations = shown.filter { !$0.isAboutLogs }
@@ -89,7 +89,7 @@ struct SummaryFindings {
   }
 
   /// Such as `Quorum queues violated no-orphans 20 times: messages were stuck unacked.`
-  private func sentence(about violation: DistinctViolation) -> String {
+  private func sentence(about violation: Violation) -> String {
     let finding = violation.finding
     let subject =
       violation.isAboutCluster ? "the cluster" : "\(run.name(of: violation.kind)) queues"
@@ -105,7 +105,7 @@ struct SummaryFindings {
   }
 
   /// A counterexample that does not fit is left to the command under `Next`.
-  private func example(of violation: DistinctViolation, _ layout: SummaryLayout) -> [String] {
+  private func example(of violation: Violation, _ layout: SummaryLayout) -> [String] {
     let timing = violation.timing(among: faults).map { " (\($0))" } ?? ""
     let first = violation.finding.witnesses.first.map { "First\(timing): \($0.text)" }
     return [groupLine(about: violation), first].compactMap(\.self).flatMap {
@@ -114,7 +114,7 @@ struct SummaryFindings {
   }
 
   /// The group of the queue that the counterexample comes from, and how many others are affected.
-  private func groupLine(about violation: DistinctViolation) -> String? {
+  private func groupLine(about violation: Violation) -> String? {
     let finding = violation.finding
     let affected = run.queues(of: violation.kind).filter {
       $0.finding(finding.guarantee)?.judgement == .violated
@@ -156,7 +156,7 @@ struct SummaryFindings {
     guard let control = result.control else { return [] }
     let title = "Control run without faults: \(control.verdict.rawValue)"
     if control.verdict == .valid { return [title] }
-    let violation = DistinctViolation.all(in: control).first { $0.isRequired }
+    let violation = Violation.all(in: control).first { $0.isRequired }
     let reason =
       violation.map { "\($0.kind.displayName): \($0.clause)" } ?? Self.unknowns(in: control).first
     return layout.paragraph(

@@ -67,7 +67,12 @@ package struct SuiteReport: Hashable, Sendable {
   mutating func fail(_ checker: any CheckerIdentity.Type, _ failure: CheckerFailure) {
     let reason = "checker \(checker.name) failed: \(failure.reason)"
     let findings = queues.flatMap { queue in
-      checker.guarantees.filter { $0.applies(to: queue) }.map {
+      checker.guarantees.filter { guarantee in
+        // Two checkers share these guarantees: one for streams, and one for queues.
+        let isShared = Guarantee.ofStreamContents.contains(guarantee)
+        return guarantee.applies(to: queue)
+          && (!isShared || queue.isStream == (checker == StreamChecker.self))
+      }.map {
         Finding(guarantee: $0, queue: queue.id, judgement: .unknown(reason))
       }
     }

@@ -9,6 +9,8 @@ package struct SeedRunner: Sendable {
   let drawsFaults: Bool
   let keepsPartitionHandling: Bool
   let jobs: Int?
+  /// Whether every drawn step is attempted, as in earlier releases, whose digests then stay valid.
+  package var attemptsEveryStep = false
 
   package init(
     options: PlanOptions, system: SystemSpec, drawsFaults: Bool, keepsPartitionHandling: Bool,
@@ -25,7 +27,7 @@ package struct SeedRunner: Sendable {
     var plan = options.simulatedPlan(
       seed: seed, drawsFaults: drawsFaults, keepsPartitionHandling: keepsPartitionHandling)
     // Whether a drawn step can act depends on the others, so the run skips one that cannot.
-    for place in plan.schedule.steps.indices where drawsFaults {
+    for place in plan.schedule.steps.indices where drawsFaults && !attemptsEveryStep {
       plan.schedule.steps[place].isOptional = true
     }
     return RunSpec(plan: plan, system: system)

@@ -92,14 +92,14 @@ package struct TrialFinding: Hashable, Sendable {
   /// Makes one finding of the violations of each queue, and merges the queues with the same cause.
   /// `guarantees` are those of the run, in order; any other name is an invariant of the simulator.
   static func grouping(
-    _ violations: [SignedViolation],
+    _ violations: [RunFinding],
     among guarantees: [Guarantee] = Guarantee.all(including: [Guarantee]())
   ) -> [TrialFinding] {
     func rank(of signature: FindingSignature) -> Int { position(of: signature, among: guarantees) }
     var findings: [TrialFinding] = []
     var pending = violations.sorted { rank(of: $0.signature) < rank(of: $1.signature) }
     while let first = pending.first {
-      func isOfSameQueue(_ other: SignedViolation) -> Bool {
+      func isOfSameQueue(_ other: RunFinding) -> Bool {
         other.queue == first.queue && other.signature.queueType == first.signature.queueType
       }
       let names = pending.filter(isOfSameQueue).map(\.signature.guarantee)

@@ -16,13 +16,17 @@ final class BugEvidence {
 
   /// How long after a reset Mnesia may report the partition.
   private static let reportDelay = Duration.seconds(10)
+  private static let partition = "running_partitioned_network"
+  /// Whatever else these forbid, another guarantee reports too.
+  private static let orders: [Guarantee] = [.linearizableFIFO, .linearizableBag, .channelOrder]
 
   private let run: RunResult
   private let plan: TestPlan
   private let directory: RunDirectory
   private lazy var states = StateEvidence(in: directory, of: plan.nodes)
   private lazy var history = try? HistorySigns(in: directory)
-  private lazy var traces = (try? directory.readTraces(of: plan.nodes)).map {
+  private lazy var traceFiles = try? directory.readTraces(of: plan.nodes)
+  private lazy var traces = traceFiles.map {
     TraceSigns.all(in: $0, of: plan.queues.filter { $0.kind == .quorum }.map(\.name))
   }
   /// The lines of all nodes' logs that have a time, in its order.
@@ -36,6 +40,10 @@ final class BugEvidence {
     else { return [] }
     return judged.run.queues
   }()
+
+  private lazy var queuesWithTracedLoss =
+    run.queues.allSatisfy { $0.unaccounted == 0 }
+    ? [] : queues.filter(hasTracedLoss).map(\.description.name)
 
   init(_ run: RunResult, plan: TestPlan, in directory: RunDirectory) {
     self.run = run
@@ -55,9 +63,40 @@ final class BugEvidence {
         return reset <= report && report <= reset + Self.reportDelay
       }
     case .partitionAfterPause:
-      return firstLine(with: "Cluster minority/secondary status detected") ?? .never
-        < partitionReport ?? .always
+      let lines = [
+        "Cluster minority/secondary status detected", "Starting RabbitMQ", Self.partition,
+      ]
+      return plan.nodes.contains { node in
+        var rest = log.filter { $0.node == node }[...]
+        for text in lines { rest = rest.drop { !$0.line.contains(text) } }
+        return !rest.isEmpty
+      }
     default: return queues.contains { names.contains($0.description.name) && shows(sign, in: $0) }
+    }
+  }
+
+  /// Whether the traces show that an undelivered message is no longer in one of these queues,
+  /// although its replicas agree about it. Without queues, all are meant.
+  func hasTracedLoss(in names: [String]) -> Bool {
+    queuesWithTracedLoss.contains { names.isEmpty || names.contains($0) }
+  }
+
+  private func hasTracedLoss(_ queue: QueueResult) -> Bool {
+    let name = queue.description.name
+    let open = (queue.account?.missing ?? []).filter {
+      $0.destination == .own && $0.placement == .unaccounted(.notDrained)
+    }.map(\.message)
+    let mayDrop = plan.criteria.allowance(of: queue.description.id).map {
+      $0.acknowledgesAutomatically || $0.policy.hasLengthLimit || $0.policy.messageTTL != nil
+    }
+    guard !open.isEmpty, mayDrop != true, let traceFiles, let trace = traces?[name] else {
+      return false
+    }
+    return zip(open, LossLocator(traceFiles).locate(open, in: name)).contains { message, location in
+      switch location {
+      case nil, .enqueued?, .partlyApplied?: false
+      case .neverApplied?, .ignored?, .removed?: !trace.disputes(message)
+      }
     }
   }
 
@@ -92,8 +131,13 @@ final class BugEvidence {
     case .outdatedAck: return queue.failedByOutdatedAck
     case .disputedMessages:
       guard let trace else { return false }
-      let failed = queue.deciding.filter(queue.violates).flatMap(witnesses).compactMap(\.message)
-      return failed.allSatisfy(trace.disputes) && !lost.contains(where: trace.isSettledLocally)
+      return !lost.contains(where: trace.isSettledLocally)
+        && queue.deciding.filter(queue.violates).allSatisfy { guarantee in
+          // Replicas that differ can delay any message, and deliver it out of order.
+          let isExplained =
+            Self.orders.contains(guarantee) ? trace.outlastsAgreement : trace.disputes
+          return witnesses(of: guarantee).compactMap(\.message).allSatisfy(isExplained)
+        }
     case .ignoredPublishes: return eachStalled { trace?.hasIgnoredPublish(of: $0) == true }
     case .disconnectedConsumer:
       return trace?.hasDisconnection == true
@@ -144,7 +188,7 @@ final class BugEvidence {
     }
   }
 
-  private var partitionReport: Instant? { firstLine(with: "running_partitioned_network") }
+  private var partitionReport: Instant? { firstLine(with: Self.partition) }
 
   private func firstLine(with text: String) -> Instant? { log.first { $0.line.contains(text) }?.at }
 

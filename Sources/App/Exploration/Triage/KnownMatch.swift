@@ -47,7 +47,9 @@ struct KnownMatch: Hashable, Sendable {
     let explained = bugs.flatMap { $0.symptoms + $0.consequences }.map(\.rawValue)
     if !sites.isEmpty, !crashesByDivergence, bugs.allSatisfy({ $0.crashSite == nil }) {
       unexplained = "The crash"
-    } else if !finding.isOnlySymptomOfCrash, bugs.allSatisfy({ $0.crashSite != nil }) {
+    } else if !finding.isOnlySymptomOfCrash, bugs.allSatisfy({ $0.crashSite != nil }),
+      !explained.contains(finding.symptom.guarantee)
+    {
       unexplained = "The violation of " + finding.symptom.guarantee
     } else if let other = finding.signatures.map(\.guarantee).first(where: {
       !explained.contains($0) && !Self.stalls.contains($0)

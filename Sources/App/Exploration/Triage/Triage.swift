@@ -32,11 +32,7 @@ struct Triage {
       var matched = finding
       matched.crash = finding.crash ?? crashBehind(finding)
       matched.stalls = stalls(of: finding.queues)
-      if finding.signatures.contains(where: { $0.guarantee == Guarantee.noInternalErrors.rawValue })
-      {
-        matched.hasErrorWithoutCrash = crashes(at: evidence.internalErrors(in: finding.queues))
-          .contains([])
-      }
+      matched.hasErrorWithoutCrash = hasErrorWithoutCrash(matched)
       var known = match(matched, in: finding.queues)
       known.exclude(queues: finding.queues.filter { !match(matched, in: [$0]).isComplete })
       matched.known = known
@@ -54,6 +50,7 @@ struct Triage {
         && bug.signs.allSatisfy { evidence.shows($0, in: queues) }
         && allStalls(of: queues).allSatisfy(bug.mayCause)
         && (bug.canBreakQueue || !evidence.hidesLoss(in: queues))
+        && !evidence.hasTracedLoss(in: queues)
     }
   }
 
@@ -75,6 +72,18 @@ struct Triage {
     return run.timeline.brokerEvents.compactMap { record in
       CrashReport(record.event, queues: names).map { (record.at, $0) }
     }
+  }
+
+  /// Once a crash of its state machine has broken a queue for good, requests to it time out.
+  private func hasErrorWithoutCrash(_ finding: TrialFinding) -> Bool {
+    func violates(_ guarantee: Guarantee) -> Bool {
+      finding.signatures.contains { $0.guarantee == guarantee.rawValue }
+    }
+    guard violates(.noInternalErrors) else { return false }
+    let isBroken = finding.crash?.frame.hasPrefix("rabbit_fifo") == true && violates(.eventualDrain)
+    let fatal = datedCrashes.first { isBroken && $0.report.identity == finding.crash?.identity }
+    let errors = evidence.internalErrors(in: finding.queues).filter { $0.at < fatal?.at ?? .never }
+    return crashes(at: errors).contains([])
   }
 
   /// The crash that its node logged at each internal error or logged problem of a finding, if that

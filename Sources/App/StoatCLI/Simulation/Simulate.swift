@@ -94,7 +94,8 @@ struct Simulate: AsyncParsableCommand {
       plan: plan.input, plantBug: plantBug, loseDisk: loseDisk, compare: compare)
     let searches = untilFound && input.hasMirroringBug && !ProgramArguments.has("--seeds")
     let chosenSeeds = try readSeeds(searches ? String(Self.searchedSeeds) : seeds)
-    let runner = try await input.runner(jobs: jobs, notices: Terminal.notices)
+    var runner = try await input.runner(jobs: jobs, notices: Terminal.notices)
+    runner.attemptsEveryStep = digest
     QuickBuild.warn(about: "simulate")
     if untilFound { return try await search(chosenSeeds, for: input.bugs, with: runner) }
     var console = SimulationConsole(

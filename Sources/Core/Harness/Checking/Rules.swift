@@ -47,7 +47,7 @@ package struct Rules: Hashable, Sendable {
   package var countsInternalErrors = true
 
   // Faults
-  /// A graceful shutdown of all mirrors loses no durable message.
+  /// Maintenance and a graceful shutdown of all mirrors lose no durable message.
   package var restartsKeepMessages = true
 
   /// A partition excuses only the channels that it reached.

@@ -132,7 +132,7 @@ import Testing
     Self.set(.effectsAfterSettledAck, processedTwice, in: &queue)
     var run = SampleResult.faulted
     run.queues = [queue, queue]
-    let found = DistinctViolation.all(in: run)
+    let found = Violation.all(in: run)
     #expect(found.count == expected)
     #expect(found.first?.finding.violations == 10)
     #expect(found.last?.finding.violations == 5, "all queues share the logs")

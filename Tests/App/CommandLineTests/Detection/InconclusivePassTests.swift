@@ -140,7 +140,7 @@ import Testing
     #expect(old.contains(Self.corrected))
     let new = try await scratch.expectRun("report \(Self.fixtures)rules-4/run.tar.gz", exits: 0)
     #expect(new.contains(Self.corrected) && new.contains("undecided routed copies"))
-    let current = try await scratch.expectRun("report \(Self.fixtures)rules-6.tar.gz", exits: 0)
+    let current = try await scratch.expectRun("report \(Self.fixtures)rules-7.tar.gz", exits: 0)
     #expect(!current.contains(Self.corrected))
     let check = try await scratch.expectRun("verify \(Self.fixtures)rules-4/run.tar.gz", exits: 0)
     #expect(check.hasSuffix("verified"))

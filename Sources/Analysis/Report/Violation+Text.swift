@@ -3,14 +3,7 @@ import Harness
 import Judging
 import Operations
 
-/// A violated guarantee of one queue.
-struct Violation {
-  var queue: QueueResult
-  var finding: Finding
-
-  /// Whether the verdict depends on it.
-  var isRequired: Bool { queue.decides(finding.guarantee) }
-
+extension Violation {
   /// Whom it is about, as people call it: a queue, or for what the logs say all nodes.
   func subject(in run: RunResult) -> String {
     finding.guarantee == .cleanLogs && !isRequired ? "all nodes" : run.label(of: queue)

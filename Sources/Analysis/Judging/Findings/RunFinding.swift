@@ -1,30 +1,38 @@
 package import Harness
 package import Operations
 
-/// A guarantee that one queue or queue type violated, with its crash site.
-package struct SignedViolation: Hashable, Sendable {
+/// A failure of one run, as commands and nights classify it.
+package struct RunFinding: Hashable, Sendable {
   package var signature: FindingSignature
-  /// The name of the queue; nil if only its type is known.
+  /// The name of the queue; nil if only its type is known. Not stored.
   package var queue: String?
+  /// What happened, in one line.
   package var detail: String
-  /// Why it does not fail the command; nil if it does.
-  package var exemption: Exemption?
+  /// Whether an expectation predicts it, or it is a documented loss.
+  package var isExpected: Bool
+  /// Why it is expected. Not stored.
+  package var exemption: Exemption? {
+    didSet { isExpected = exemption != nil }
+  }
 
-  package init(_ signature: FindingSignature, queue: String?, detail: String) {
+  package init(
+    _ signature: FindingSignature, queue: String? = nil, detail: String, isExpected: Bool = false
+  ) {
     self.signature = signature
     self.queue = queue
     self.detail = detail
+    self.isExpected = isExpected
   }
 
   /// The violations that decide the verdict of a run, with the queues that have each. They are per
   /// queue type, or else `perQueue`.
-  static func all(in run: RunResult, perQueue: Bool) -> [(SignedViolation, [QueueResult])] {
-    var found: [(SignedViolation, [QueueResult])] = []
+  static func all(in run: RunResult, perQueue: Bool) -> [(RunFinding, [QueueResult])] {
+    var found: [(RunFinding, [QueueResult])] = []
     for violation in run.timeline.brokerEvents.compactMap({ SimulatorViolation($0.event) }) {
       let signature = FindingSignature(queueType: nil, guarantee: violation.name)
       if found.contains(where: { $0.0.signature == signature }) { continue }
       found.append(
-        (SignedViolation(signature, queue: nil, detail: Readable.printable(violation.detail)), []))
+        (RunFinding(signature, detail: Readable.printable(violation.detail)), []))
     }
     // The simulator's violations count as violations of clean-logs, but have their own names.
     let guarantees = run.guarantees.filter { found.isEmpty || $0 != .cleanLogs }
@@ -35,7 +43,7 @@ package struct SignedViolation: Hashable, Sendable {
       let site = perQueue ? crashes?.site(of: subject.queues[0]) : run.crashSite(of: subject.kind)
       for guarantee in guarantees {
         let queues = subject.queues.filter { $0.decides(guarantee) && $0.violates(guarantee) }
-        guard !queues.isEmpty, let violation = DistinctViolation.of(guarantee, in: subject)
+        guard !queues.isEmpty, let violation = Violation.of(guarantee, in: subject)
         else { continue }
         let finding = violation.finding
         var detail = violation.clause
@@ -52,7 +60,7 @@ package struct SignedViolation: Hashable, Sendable {
         let count = isCounted ? nil : Readable.counted(max(1, finding.violations), "violation")
         let evidence = [count, example].compactMap(\.self)
         if !evidence.isEmpty { detail += " (\(evidence.joined(separator: "; ")))" }
-        let signed = SignedViolation(
+        let signed = RunFinding(
           FindingSignature(queueType: subject.kind, guarantee: guarantee.rawValue, crashSite: site),
           queue: perQueue ? queues[0].description.name : nil, detail: Readable.printable(detail))
         found.append((signed, queues))
@@ -63,14 +71,14 @@ package struct SignedViolation: Hashable, Sendable {
 
   /// One violation of `clean-logs` for each site at which a channel or a process of a quorum queue
   /// or stream crashed for a reason that faults do not explain. Channels have no queue type.
-  static func unexplainedCrashes(in run: RunResult) -> [SignedViolation] {
-    var violations: [SignedViolation] = []
+  static func unexplainedCrashes(in run: RunResult) -> [RunFinding] {
+    var violations: [RunFinding] = []
     for (crash, queues) in QueueCrashes(run).crashes {
       guard let signature = crash.signature,
         !violations.contains(where: { $0.signature == signature })
       else { continue }
       let detail = Readable.printable("a crash of " + crash.text)
-      violations.append(SignedViolation(signature, queue: queues.first, detail: detail))
+      violations.append(RunFinding(signature, queue: queues.first, detail: detail))
     }
     return violations
   }

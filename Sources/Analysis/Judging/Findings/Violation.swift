@@ -2,8 +2,8 @@ import Environment
 package import Harness
 package import Operations
 
-/// One problem of one queue type, with all guarantees that report it.
-package struct DistinctViolation {
+/// A violated guarantee of one queue or queue type, as summaries and reports show it.
+package struct Violation {
   /// The most serious first; guarantees that are not listed follow.
   private static let ranking: [Guarantee] = [
     .atLeastOnce, .deadLetters, .clusterRecovers, .progress, .singleActive, .stateMachineSafety,
@@ -13,21 +13,36 @@ package struct DistinctViolation {
     .channelOrder, .flaggedRedelivery,
   ]
 
-  package let kind: QueueKind
-  /// The finding that stands for the problem; it counts the violations of all queues of the type.
+  package let queues: [QueueResult]
+  /// The finding that stands for the problem; it counts the violations of all its queues.
   package let finding: Finding
   /// The finding's guarantee, then those that only restate it.
   package private(set) var guarantees: [Guarantee]
   /// Whether the verdict depends on it.
   package private(set) var isRequired: Bool
 
+  /// The first of its queues.
+  package var queue: QueueResult { queues[0] }
+  package var kind: QueueKind { queue.kind }
+
+  package init(queue: QueueResult, finding: Finding) {
+    self.init(queues: [queue], finding: finding, isRequired: queue.decides(finding.guarantee))
+  }
+
+  private init(queues: [QueueResult], finding: Finding, isRequired: Bool) {
+    self.queues = queues
+    self.finding = finding
+    guarantees = [finding.guarantee]
+    self.isRequired = isRequired
+  }
+
   /// The violations of a run: required ones first, then by seriousness. The broker logs, which all
   /// queues share, appear once.
-  package static func all(in run: RunResult) -> [DistinctViolation] {
+  package static func all(in run: RunResult) -> [Violation] {
     let unranked = run.guarantees.filter { !ranking.contains($0) && $0 != .cleanLogs }
     let order: [Guarantee] = ranking + unranked + [.cleanLogs]
     let types = run.queueTypes
-    var found: [DistinctViolation] = []
+    var found: [Violation] = []
     for guarantee in order {
       for type in types {
         guard let finding = type.finding(guarantee), finding.judgement == .violated else {
@@ -41,8 +56,7 @@ package struct DistinctViolation {
           if isRequired { found[place].isRequired = true }
         } else {
           found.append(
-            DistinctViolation(
-              kind: type.kind, finding: finding, guarantees: [guarantee], isRequired: isRequired))
+            Violation(queues: type.queues, finding: finding, isRequired: isRequired))
         }
       }
     }
@@ -50,10 +64,9 @@ package struct DistinctViolation {
   }
 
   /// One guarantee's violation by itself; nil if the queues have none.
-  package static func of(_ guarantee: Guarantee, in type: QueueTypeResult) -> DistinctViolation? {
+  package static func of(_ guarantee: Guarantee, in type: QueueTypeResult) -> Violation? {
     guard let finding = type.finding(guarantee), finding.judgement == .violated else { return nil }
-    return DistinctViolation(
-      kind: type.kind, finding: finding, guarantees: [guarantee], isRequired: true)
+    return Violation(queues: type.queues, finding: finding, isRequired: true)
   }
 
   /// Whether a violation of `guarantee` only restates this one.
