@@ -30,17 +30,9 @@ package struct InternalErrors: RecordChecker {
       waits = waits ?? unansweredRequests(in: record)
       let request = waits?[Int32(id.rawValue)] ?? .max
       let since = min(request, session.confirms.unanswered.first?.writtenAt ?? .max).instant
-      let faults = reach.effects(on: queue, from: owner.node).withoutElections
-        .only(.disturbances, in: record.faults.scope(of: queue, from: [owner.node]))
-      let isExcused = faults.during(from: min(since, event.at), to: event.at).contains { fault in
-        switch fault.effect {
-        case .connectionBroken: fault.nodes.isEmpty || fault.nodes.contains(owner.node)
-        // A delay causes an error only through a timeout.
-        case .delayed: since < event.at.earlier(by: FaultEffects.transit)
-        default: true
-        }
+      if reach.mayFailRequest(to: queue, from: owner.node, in: min(since, event.at)...event.at) {
+        continue
       }
-      if isExcused { continue }
       var witness = Witness(
         from: event.at, to: event.at,
         text: "the broker closed \(record.name(ofSession: Int32(id.rawValue))) of \(queue.name) at "

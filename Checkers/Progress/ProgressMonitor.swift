@@ -221,7 +221,8 @@ struct ProgressMonitor: Sendable {
     default:
       // A confirm that comes after its publish timed out is progress too.
       clients[client].publisher.answer(number)
-      let isAck = message.flags.contains(.acked)
+      let isReturned = rules.outagesNeedConfirm && message.flags.contains(.returned)
+      let isAck = message.flags.contains(.acked) && !isReturned
       guard step == .answered, isAck || expectsNacks[queue] else { return }
       succeed(client)
       if isAck { lastConfirm = now } else { acceptedNacks[queue] += 1 }

@@ -5,6 +5,8 @@ package import Operations
 /// What the traces of one queue show of the known bugs.
 package struct TraceSigns {
   private let entries: [AppliedEntry]
+  private let queue: String
+  private let locator: LossLocator
   private let divergence: LogComparison.Divergence?
   /// The applications of each index.
   private let byIndex: [Int: [AppliedEntry]]
@@ -15,11 +17,13 @@ package struct TraceSigns {
   /// By the name of a queue.
   package static func all(in traces: ReplicaTraces, of queues: [String]) -> [String: TraceSigns] {
     let applied = AppliedEntries(traces)
-    return queues.reduce(into: [:]) { $0[$1] = TraceSigns(applied.logs(of: $1).last ?? []) }
+    return queues.reduce(into: [:]) { $0[$1] = TraceSigns(of: $1, in: applied) }
   }
 
-  private init(_ entries: [AppliedEntry]) {
-    self.entries = entries
+  private init(of queue: String, in applied: AppliedEntries) {
+    self.queue = queue
+    locator = LossLocator(applied)
+    entries = applied.logs(of: queue).last ?? []
     divergence = LogComparison(entries).divergence
     byIndex = Dictionary(grouping: entries, by: \.index)
     byMessage = Dictionary(grouping: entries, by: \.message)
@@ -61,6 +65,16 @@ package struct TraceSigns {
               !$0.isSampled && !$0.removed.contains(enqueue.index)
             }
         }
+    }
+  }
+
+  /// Whether the replicas agree that one of these messages is not in the queue.
+  package func lacksAny(of messages: [MessageID]) -> Bool {
+    zip(messages, locator.locate(messages, in: queue)).contains { message, location in
+      switch location {
+      case nil, .enqueued?, .partlyApplied?: false
+      case .neverApplied?, .ignored?, .removed?: !disputes(message)
+      }
     }
   }
 

@@ -57,6 +57,52 @@ import Testing
     #expect(found == expected)
   }
 
+  /// The session is on n1, and the queue on n1 and n2. The fault has lasted for ten minutes.
+  @Test(arguments: [(2, Judgement.held), (3, .violated)] as [(UInt32, Judgement)])
+  func aDeadNodeExcusesOnlyTheQueuesOnIt(node: UInt32, expected: Judgement) {
+    let found = closed(with: "541 INTERNAL_ERROR") { story in
+      let replicas = BrokerEvidence.replicas([1, 2].map { ReplicaSight(node: NodeID($0)) })
+      story.add(
+        .broker(
+          BrokerEvent(kind: .replicas, node: NodeID(2), queue: QueueID(0), evidence: replicas)))
+      story.add(
+        .fault(
+          FaultEvent(
+            fault: FaultID(0), name: "kill", stage: .proved, nodes: [NodeID(node)], detail: "")))
+      story.wait(.seconds(600))
+    }
+    #expect(found == expected)
+  }
+
+  @Test(arguments: [(true, Judgement.held), (false, .violated)])
+  func aTransferExcusesOnlyTheQueuesThatMoved(hasMoved: Bool, expected: Judgement) {
+    let found = closed(with: "541 INTERNAL_ERROR") { story in
+      story.add(.broker(BrokerEvent(kind: .leader, node: NodeID(1), queue: QueueID(0))))
+      story.wait(.seconds(60))
+      story.fault(0, "transfer-leader", .began)
+      story.fault(0, "transfer-leader", .proved)
+      if hasMoved {
+        story.add(.broker(BrokerEvent(kind: .leader, node: NodeID(2), queue: QueueID(0))))
+      }
+    }
+    #expect(found == expected)
+  }
+
+  /// The session and the leader of a quorum queue are on n1.
+  @Test(arguments: [(1, true), (3, false)] as [(UInt32, Bool)])
+  func aMissedPollReachesOnlyItsNode(silent: UInt32, isReached: Bool) {
+    var header = Story.header
+    header.queues[0].kind = .quorum
+    var faults = FaultEffectTracker(header: header, plan: nil)
+    let leader = BrokerEvent(kind: .leader, node: NodeID(1), queue: QueueID(0))
+    faults.observe(TimedEvent(at: .zero, .broker(leader)))
+    let state = NodeState(hasProcess: true, isPortOpen: true, isServing: false)
+    let poll = BrokerEvent(kind: .nodeState, node: NodeID(silent), evidence: .node(state))
+    faults.observe(TimedEvent(at: .zero + .seconds(600), .broker(poll)))
+    let cuts = FailureReach(faults).effects(on: header.queues[0], from: NodeID(1)).only([.linkCut])
+    #expect(cuts.occur(from: .always) == isReached)
+  }
+
   @Test(arguments: [
     (true, true, Verdict.invalid), (true, false, .unknown), (false, true, .unknown),
   ])

@@ -39,4 +39,12 @@ import Testing
     #expect(signs.hasDivergentCommands && !signs.divergesAtFailure)
     #expect(signs.disputes(id) == isDisputed && signs.isSettledLocally(id) == isReceived)
   }
+
+  /// Both replicas removed message 1 before they diverged, and neither has message 9.
+  @Test(arguments: [(1, true), (3, false), (4, false), (5, false), (9, true)] as [(UInt64, Bool)])
+  func aDivergenceDoesNotExplainWhatAllReplicasLack(message: UInt64, isGone: Bool) throws {
+    let (signs, id) = (try signs(), MessageID(rawValue: message))
+    #expect(signs.lacksAny(of: [id]) == isGone)
+    #expect(signs.outlastsAgreement(id) == !isGone)
+  }
 }

@@ -1,4 +1,4 @@
-import Environment
+package import Environment
 import Harness
 package import Operations
 
@@ -35,6 +35,40 @@ package struct FailureReach {
       : tracker.failovers(of: queue, among: effects)
   }
 
+  /// Whether a fault can have failed a request that a client of `node` made of a queue in a period.
+  ///
+  /// A request needs its own node, the queue's replicas, and the metadata of the cluster.
+  package func mayFailRequest(
+    to queue: QueueDescription, from node: NodeID, in period: ClosedRange<Instant>
+  ) -> Bool {
+    let (start, end) = (period.lowerBound, period.upperBound)
+    let needed = tracker.members(of: queue)?.union([node])
+    let current = effects(on: queue, from: node).withoutElections
+      .only(.disturbances, in: tracker.scope(of: queue, from: [node])).during(from: start, to: end)
+    return mayBlockMetadata(on: node, in: period)
+      || current.contains { fault in
+        switch fault.effect {
+        case .connectionBroken: return fault.nodes.isEmpty || fault.nodes.contains(node)
+        // A delay causes an error only through a timeout.
+        case .delayed: return start < end.earlier(by: FaultEffects.transit)
+        case .leaderMoved: return tracker.hasChanged(queue.id, during: fault)
+        default:
+          // Any other node matters only while the cluster notices that it has left or returned.
+          let noticed = fault.from + tracker.netTick * 2 + FaultEffects.transit * 2
+          return fault.nodes.isEmpty || needed?.isDisjoint(with: fault.nodes) != true
+            || start <= noticed || fault.ended <= end
+        }
+      }
+  }
+
+  /// Whether a node may have been cut off, or half of the nodes away.
+  private func mayBlockMetadata(on node: NodeID, in period: ClosedRange<Instant>) -> Bool {
+    let away = ofOthers.only([.linkCut, .nodeStopped])
+      .during(from: period.lowerBound, to: period.upperBound)
+    return away.contains { $0.nodes.isEmpty || $0.nodes.contains(node) }
+      || Set(away.flatMap(\.nodes)).count * 2 >= tracker.nodeCount
+  }
+
   /// The part of a partition that can separate a node from the leader of a queue.
   ///
   /// An isolation of other nodes cannot, if it lasted until every peer had noticed it. Only at its
@@ -44,11 +78,14 @@ package struct FailureReach {
   ) -> Incident? {
     let leaders = tracker.leaders(of: queue.id, during: cut)
     if queue.kind == .plain, leaders == [node] { return nil }
+    let isElsewhere =
+      leaders.count == 1 && !cut.nodes.isEmpty && !cut.nodes.contains(node)
+      && !cut.nodes.contains(leaders[0])
+    if isElsewhere, tracker.isOnlySilence(cut) { return nil }
     // What polls showed belongs to a planned cut.
     let planned =
       cut.verified == nil ? cuts.filter { cut.nodes.allSatisfy($0.nodes.contains) } : [cut]
-    guard leaders.count == 1, !cut.nodes.isEmpty, !cut.nodes.contains(node),
-      !cut.nodes.contains(leaders[0]),
+    guard isElsewhere,
       let span = planned.compactMap(\.verified)
         .first(where: {
           $0.lowerBound + tracker.netTick * 3 / 2 <= $0.upperBound

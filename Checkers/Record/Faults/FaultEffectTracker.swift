@@ -5,7 +5,7 @@ package import Operations
 /// Derives the `FaultEffects` of a history from its faults and from the polls of its nodes.
 package struct FaultEffectTracker: Sendable {
   private let plan: LivenessPlan
-  private let nodeCount: Int
+  let nodeCount: Int
   private var planned: PlannedIncidents
   private var observed: ObservedIncidents
   private var unrecorded: [Incident] = []
@@ -13,7 +13,7 @@ package struct FaultEffectTracker: Sendable {
 
   /// Without a plan, it assumes RabbitMQ's default net tick time and partition handling.
   package init(header: HistoryHeader, plan: LivenessPlan?, followingMirrorsBy rules: Rules? = nil) {
-    mirrors = rules.map { MirrorTracker(header: header, rules: $0) }
+    mirrors = rules.map { MirrorTracker(header: header, plans: plan?.queues ?? [], rules: $0) }
     nodeCount = header.nodes.count
     self.plan = plan ?? LivenessPlan(assumingNodes: nodeCount)
     planned = PlannedIncidents(self.plan)
@@ -96,6 +96,20 @@ package struct FaultEffectTracker: Sendable {
     }
     return terms.contains { $0.from <= incident.from } ? terms.map(\.node).uniqued() : []
   }
+
+  /// The nodes on which polls have shown a replica or the leader of a queue; nil if none.
+  func members(of queue: QueueDescription) -> Set<NodeID>? {
+    let homes = Set(observed.homes[queue.id] ?? [])
+    if queue.kind == .plain { return homes.isEmpty ? nil : homes }
+    return observed.members[queue.id]?.union(homes)
+  }
+
+  /// Whether polls showed that the leader or the replicas of a queue changed during an incident.
+  func hasChanged(_ queue: QueueID, during incident: Incident) -> Bool {
+    observed.changes[queue]?.contains { incident.overlaps(from: $0, to: $0) } ?? true
+  }
+
+  func isOnlySilence(_ cut: Incident) -> Bool { cut.verified == nil && observed.isOnlySilence(cut) }
 
   var netTick: Duration { plan.cluster.netTick }
 

@@ -40,6 +40,8 @@ extension [MirrorFailure] {
 struct MirrorTracker: Sendable {
   private struct Queue: Sendable {
     let id: QueueID
+    /// Whether its policy refuses to promote an unsynchronised mirror at a graceful shutdown.
+    let waitsForSync: Bool
     /// By leader, of which a partition can have several: its synchronised replicas in the last
     /// poll. Before the first poll, every node counts as one.
     var polled: [NodeID?: Set<NodeID>]
@@ -66,12 +68,15 @@ struct MirrorTracker: Sendable {
   private let restartsKeepMessages: Bool
   private var queues: [Queue]
 
-  init(header: HistoryHeader, rules: Rules) {
+  init(header: HistoryHeader, plans: [QueuePlan], rules: Rules) {
     restartsKeepMessages = rules.restartsKeepMessages
     let all = Set(header.nodes)
     nodes = all
-    queues = header.queues.filter { $0.kind == .mirrored }.map {
-      Queue(id: $0.id, polled: [nil: all])
+    queues = header.queues.filter { $0.kind == .mirrored }.map { queue in
+      let policy = plans.first { $0.id == queue.id }?.mirroring
+      return Queue(
+        id: queue.id, waitsForSync: policy.map { $0.promoteOnShutdown != .always } ?? false,
+        polled: [nil: all])
     }
   }
 
@@ -85,10 +90,11 @@ struct MirrorTracker: Sendable {
     var poll: BrokerEvent?
     if case .broker(let seen) = event.event { poll = seen }
     let start = poll == nil ? now : ObservedIncidents.onset(seenAt: now, in: FaultEffects(planned))
-    let drained = planned.filter { $0.effect == .leaderMoved && $0.ended == .never }.flatMap(
-      \.nodes)
     for index in queues.indices where poll?.queue == nil || poll?.queue == queues[index].id {
-      if let poll { learn(poll, about: index, drained: drained, from: start, to: now) }
+      if let poll {
+        let isHandover = isHandingOver(queues[index], among: planned, since: start)
+        learn(poll, about: index, isHandover: isHandover, from: start, to: now)
+      }
       let scope = EffectScope(type: .mirrored, queue: queues[index].id)
       func targets(_ isWanted: (Incident) -> Bool) -> [NodeID] {
         current.filter { isWanted($0) && scope.includes($0) }.flatMap {
@@ -120,8 +126,30 @@ struct MirrorTracker: Sendable {
     }
   }
 
+  /// Whether the leader is in maintenance or shuts down gracefully, and may so be replaced only by
+  /// a synchronised mirror.
+  private func isHandingOver(_ queue: Queue, among planned: [Incident], since start: Instant)
+    -> Bool
+  {
+    let ofLeader = planned.filter {
+      start <= $0.ended && $0.nodes.contains { queue.polled[$0] != nil }
+    }
+    let isAbrupt = ofLeader.contains {
+      $0.effect != .nodeStopped && Self.replicaFailures.contains($0.effect)
+    }
+    // A step that moves only mirrored queues changes their policy.
+    let keepsPolicy = !planned.contains {
+      $0.effect == .leaderMoved && $0.queueTypes == [.mirrored]
+    }
+    return !isAbrupt
+      && ofLeader.contains {
+        $0.effect == .leaderMoved && $0.ended == .never && !queue.intact.isDisjoint(with: $0.nodes)
+          || $0.effect == .nodeStopped && start <= $0.from && queue.waitsForSync && keepsPolicy
+      }
+  }
+
   private mutating func learn(
-    _ poll: BrokerEvent, about index: Int, drained: [NodeID], from start: Instant, to now: Instant
+    _ poll: BrokerEvent, about index: Int, isHandover: Bool, from start: Instant, to now: Instant
   ) {
     guard poll.kind == .leader || poll.kind == .replicas, let node = poll.node else { return }
     let queue = queues[index]
@@ -131,10 +159,9 @@ struct MirrorTracker: Sendable {
     for leader in leaders {
       queues[index].polled[leader] = queue.polled[leader] ?? queue.intact.union([leader])
       guard queue.polled[leader] == nil, !queue.intact.contains(leader) else { continue }
-      // Neither a mirror that is about to stop nor a leader in maintenance has lost anything.
-      let isTransfer = drained.contains { queue.polled[$0] != nil && queue.intact.contains($0) }
+      // A mirror that is about to stop still has every message.
       let isComplete = queue.stopping.contains(leader) && queue.synchronised.contains(leader)
-      if restartsKeepMessages, isTransfer || isComplete { continue }
+      if restartsKeepMessages, isHandover || isComplete { continue }
       failures.append(
         MirrorFailure(
           .unsynchronisedPromotion, of: queue.id, from: start,

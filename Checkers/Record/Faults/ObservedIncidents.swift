@@ -38,6 +38,9 @@ struct ObservedIncidents: Sendable {
   private(set) var homes: [QueueID: [NodeID]] = [:]
   /// By queue: when which node was its last known leader.
   private(set) var terms: [QueueID: [LeaderTerm]] = [:]
+  /// By queue: every node that has had a replica, and when a poll showed a change of the queue.
+  private(set) var members: [QueueID: Set<NodeID>] = [:]
+  private(set) var changes: [QueueID: [Instant]] = [:]
   private let mirrored: [QueueID]
   private let netTick: Duration
   private let types: [QueueID: QueueKind]
@@ -71,6 +74,12 @@ struct ObservedIncidents: Sendable {
       directCauses += incidents[directCauses.count...].map { incident in
         Self.cause(from: now, in: planned.only([incident.effect]))
           ?? Self.cause(from: now, in: planned)
+      }
+    }
+    if let queue = event.queue, event.kind == .leader || event.kind == .replicas {
+      changes[queue, default: []].append(now)
+      if case .replicas(let replicas)? = event.evidence {
+        members[queue, default: []].formUnion(replicas.map(\.node))
       }
     }
     switch event.kind {
@@ -119,6 +128,15 @@ struct ObservedIncidents: Sendable {
       result[place].end(at: at, settlingFor: PlannedIncidents.settlingTime + netTick)
     }
     return result
+  }
+
+  /// Whether a node only failed to answer polls, while every peer kept its connection to it.
+  func isOnlySilence(_ cut: Incident) -> Bool {
+    let places = incidents.indices.filter {
+      incidents[$0].effect == .linkCut && incidents[$0].from == cut.from
+        && incidents[$0].nodes == cut.nodes
+    }
+    return !places.isEmpty && separations.isDisjoint(with: places)
   }
 
   var mirroredTerms: [LeaderTerm] { mirrored.flatMap { terms[$0] ?? [] } }

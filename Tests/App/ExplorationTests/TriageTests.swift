@@ -198,6 +198,16 @@ import Testing
     #expect(KnownMatch(stall, version: "4.3.6") { _ in true }.isComplete == isComplete)
   }
 
+  @Test func aKnownLossDoesNotExplainAStallBesideIt() {
+    var loss = finding("at-least-once", in: .mirrored)
+    #expect(KnownMatch(loss, version: "3.8.9") { _ in true }.isComplete)
+    loss.others = ["eventual-drain"]
+    let match = KnownMatch(loss, version: "3.8.9", holds: { _ in true }) {
+      $0.scenario == "drain-master"
+    }
+    #expect(!match.isComplete)
+  }
+
   @Test func aKnownCrashDoesNotExplainALossBesideIt() {
     let match = KnownMatch(finding("at-least-once", at: "ra_lib:unwrap/1"), version: "4.3.6") { _ in
       true

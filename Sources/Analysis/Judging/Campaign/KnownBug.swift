@@ -163,6 +163,12 @@ package struct KnownBug: Hashable, Sendable {
       || signs.contains(.state(.missingReplica))
   }
 
+  /// Whether it can leave clients or messages stuck.
+  package var canStall: Bool {
+    canBreakQueue || signs.contains(.lateConfirms)
+      || symptoms.contains { [.eventualDrain, .progress, .noOrphans].contains($0) }
+  }
+
   /// Unless its conditions name the stalls, a bug stalls only consumers.
   package func mayCause(_ stall: LivenessSymptom) -> Bool {
     func isOfPublishers(_ stall: LivenessSymptom) -> Bool {

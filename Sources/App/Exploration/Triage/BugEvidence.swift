@@ -25,8 +25,7 @@ final class BugEvidence {
   private let directory: RunDirectory
   private lazy var states = StateEvidence(in: directory, of: plan.nodes)
   private lazy var history = try? HistorySigns(in: directory)
-  private lazy var traceFiles = try? directory.readTraces(of: plan.nodes)
-  private lazy var traces = traceFiles.map {
+  private lazy var traces = (try? directory.readTraces(of: plan.nodes)).map {
     TraceSigns.all(in: $0, of: plan.queues.filter { $0.kind == .quorum }.map(\.name))
   }
   /// The lines of all nodes' logs that have a time, in its order.
@@ -82,21 +81,22 @@ final class BugEvidence {
   }
 
   private func hasTracedLoss(_ queue: QueueResult) -> Bool {
-    let name = queue.description.name
     let open = (queue.account?.missing ?? []).filter {
       $0.destination == .own && $0.placement == .unaccounted(.notDrained)
     }.map(\.message)
     let mayDrop = plan.criteria.allowance(of: queue.description.id).map {
       $0.acknowledgesAutomatically || $0.policy.hasLengthLimit || $0.policy.messageTTL != nil
     }
-    guard !open.isEmpty, mayDrop != true, let traceFiles, let trace = traces?[name] else {
-      return false
-    }
-    return zip(open, LossLocator(traceFiles).locate(open, in: name)).contains { message, location in
-      switch location {
-      case nil, .enqueued?, .partlyApplied?: false
-      case .neverApplied?, .ignored?, .removed?: !trace.disputes(message)
-      }
+    return mayDrop != true && traces?[queue.description.name]?.lacksAny(of: open) == true
+  }
+
+  /// Whether one of these queues is not linearizable for another reason than its losses.
+  func hasReordering(in names: [String]) -> Bool {
+    queues.contains { queue in
+      names.contains(queue.description.name) && queue.decides(.linearizableFIFO)
+        && queue.finding(.linearizableFIFO)?.witnesses.contains {
+          !$0.restates.contains(.atLeastOnce)
+        } == true
     }
   }
 

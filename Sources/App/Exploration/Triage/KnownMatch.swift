@@ -5,6 +5,8 @@ import Judging
 struct KnownMatch: Hashable, Sendable {
   /// What follows from any bug that leaves a queue stuck.
   private static let stalls = TrialFinding.symptoms + [Guarantee.noOrphans.rawValue]
+  /// What is explained by crashes, and not by a bug's symptoms.
+  private static let errors = [Guarantee.cleanLogs, .noInternalErrors].map(\.rawValue)
 
   /// The most specific first.
   let bugs: [KnownBug]
@@ -45,6 +47,7 @@ struct KnownMatch: Hashable, Sendable {
       finding.crash?.frame.hasPrefix("rabbit_fifo") == true
       && bugs.contains { $0.symptoms.contains(.stateMachineSafety) }
     let explained = bugs.flatMap { $0.symptoms + $0.consequences }.map(\.rawValue)
+    let implied = bugs.contains(where: \.canStall) ? Self.stalls : Self.errors
     if !sites.isEmpty, !crashesByDivergence, bugs.allSatisfy({ $0.crashSite == nil }) {
       unexplained = "The crash"
     } else if !finding.isOnlySymptomOfCrash, bugs.allSatisfy({ $0.crashSite != nil }),
@@ -52,7 +55,7 @@ struct KnownMatch: Hashable, Sendable {
     {
       unexplained = "The violation of " + finding.symptom.guarantee
     } else if let other = finding.signatures.map(\.guarantee).first(where: {
-      !explained.contains($0) && !Self.stalls.contains($0)
+      !explained.contains($0) && !implied.contains($0)
     }) {
       unexplained = "The violation of " + other
     } else if finding.hasErrorWithoutCrash {

@@ -51,6 +51,8 @@ struct Triage {
         && allStalls(of: queues).allSatisfy(bug.mayCause)
         && (bug.canBreakQueue || !evidence.hidesLoss(in: queues))
         && !evidence.hasTracedLoss(in: queues)
+        && !(bug.symptoms.contains(.atLeastOnce) && !bug.canBreakQueue
+          && evidence.hasReordering(in: queues))
     }
   }
 
@@ -60,11 +62,13 @@ struct Triage {
       let first = datedCrashes.first { $0.report.identity == finding.crash?.identity }
       return first.map { $0.at + Self.clockSkew } ?? .never
     }
-    // A divergence has the time of its entry, which may precede its cause.
-    if finding.symptom.guarantee == Guarantee.stateMachineSafety.rawValue { return .never }
-    return run.queues.filter { names.contains($0.description.name) }.flatMap(\.findings)
-      .filter { $0.guarantee.rawValue == finding.symptom.guarantee }.flatMap(\.witnesses).map(\.to)
-      .min() ?? .never
+    // Linearizability dates a loss even in a queue that was never drained. A divergence has the
+    // time of its entry, which may precede its cause.
+    let undated: [Guarantee] = [.stateMachineSafety, .cleanLogs]
+    return run.queues.filter { names.contains($0.description.name) }.flatMap { queue in
+      (queue.deciding + [.linearizableFIFO]).filter { !undated.contains($0) && queue.violates($0) }
+        .flatMap { queue.finding($0)?.witnesses ?? [] }
+    }.map(\.to).min() ?? .never
   }
 
   private var datedCrashes: [(at: Instant, report: CrashReport)] {
