@@ -1,4 +1,5 @@
 import Environment
+import Harness
 import Operations
 
 /// How many messages of a queue may at an instant be held by somebody who was never seen to get
@@ -19,7 +20,9 @@ struct HiddenHolds: Sendable {
       var since = hidden.since
       if hidden.session >= 0, record.aliveUntil(hidden.session) == .max {
         if period.end == .max { continue }
-        since = max(since, period.end)
+        // What was in flight when the disturbance began may never arrive.
+        let inFlight = record.criteria.rules.releasesAreInstants ? FaultEffects.transit : .zero
+        since = max(since, period.end.instant.earlier(by: inFlight).nanoseconds)
       }
       steps.append((since, hidden.most))
     }

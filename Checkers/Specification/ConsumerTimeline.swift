@@ -186,14 +186,20 @@ struct ConsumerTimeline {
     proofs[hold.delivery] = proof
   }
 
-  /// An ack whose message never came back took effect, and so did the settlements before it.
+  /// An ack whose message never came back took effect, and so did the settlements before it. So did
+  /// a requeue whose message came back to its session, if nothing else can have released it.
   private mutating func proveByLaterAcks(in queue: RecordedQueue) {
     var next: Int32?
+    var returned: Set<Int32> = []
+    let isCalm = queue.hasInstants && interruptions.isEmpty && failures.reaching.incidents.isEmpty
     for number in consumer.deliveries.reversed() {
-      let settledAt = queue[delivery: number].endedAt
+      let (hold, settledAt) = (queue[delivery: number], queue[delivery: number].endedAt)
+      if isCalm, hold.previous >= 0, hold.isFlagged { returned.insert(hold.previous) }
       if queue.isAckedForGood(number) {
         next = number
         lastAck = max(lastAck, settledAt)
+      } else if next == nil, hold.end == .requeued, returned.contains(number) {
+        next = number
       } else if let next, case let later = queue[delivery: next].endedAt, settledAt <= later,
         !queue.hasInstants
           || queue[delivery: number].endPosition <= queue[delivery: next].endPosition,

@@ -11,7 +11,7 @@ import shutil
 import sys
 import time
 
-from ssh_lab import HOME, HOSTS, ROOT, USER_ID, Lab, enter_namespaces, finish, wait_for
+from ssh_lab import ADDRESSES, HOME, HOSTS, ROOT, USER_ID, Lab, enter_namespaces, finish, wait_for
 
 CRASH = """
 name: short
@@ -97,6 +97,23 @@ def unreachable(lab):
     time.sleep(50)
     lab.route_to_controller("mq2", True)
     assert "lost contact with host mq2" in finish(night)
+    assert_tested()
+    lab.assert_clean()
+
+
+def firewall(lab):
+    """A rule rejects the other hosts' connections to mq2, while SSH keeps working."""
+    describe(tail="20s")
+    night = lab.start(NIGHT)
+    await_load()
+    time.sleep(7)
+    peers = f"{ADDRESSES['mq1']}, {ADDRESSES['mq3']}"
+    rule = f"ip saddr {{ {peers} }} ip protocol tcp reject with tcp reset"
+    chain = f"chain input {{ type filter hook input priority 0; {rule}; }}"
+    lab.on("mq2", f"echo 'table ip site {{ {chain}; }}' | nft -f -")
+    time.sleep(12)
+    lab.on("mq2", "nft delete table ip site")
+    assert "the network failed at host mq2" in finish(night)
     assert_tested()
     lab.assert_clean()
 
@@ -236,6 +253,7 @@ def generated(lab, seed, system):
 
 if __name__ == "__main__":
     enter_namespaces()
-    cases = [doctor, unreachable, reboot, sshd, late, full_disk, meddling, tutorial, generated]
+    cases = [doctor, unreachable, firewall, reboot, sshd, late, full_disk, meddling]
+    cases += [tutorial, generated]
     {case.__name__: case for case in cases}[sys.argv[2]](Lab(sys.argv[1]), *sys.argv[3:])
     print("ok:", sys.argv[2])

@@ -7,7 +7,7 @@ import Testing
 @Suite(.needs(.processes, .root)) struct HostAccidentTests {
   /// They mostly wait, so several run at a time.
   @Test(arguments: [
-    ["unreachable", "sshd", "late"], ["doctor", "reboot", "full_disk", "meddling"],
+    ["unreachable", "firewall", "sshd", "late"], ["doctor", "reboot", "full_disk", "meddling"],
   ])
   func noAccidentIsBlamedOnTheBroker(accidents: [String]) async throws {
     let program = ProjectFiles.root + "/Tests/Programs/ssh_nights.py"

@@ -22,40 +22,67 @@ import Testing
     return (queue.deciding.filter(queue.violates), try #require(queue.finding(.linearizableFIFO)))
   }
 
-  @Test(.needs(.time), arguments: 0..<2 as Range<UInt64>)
-  func theSuiteAgreesWithAnExhaustiveSearch(part: UInt64) throws {
-    var (legal, illegal, undecided, missed, withLosses, withPartitions) = (0, 0, 0, 0, 0, 0)
-    for seed in Sample.seeds((part * 50_000)..<((part + 1) * 50_000)).map(Int.init) {
-      var random = SeededGenerator(seed: UInt64(seed))
-      var broker = SpecifiedBroker(kind: .quorum, random: random)
-      var history = broker.run(messages: 3 + seed / 15 % 3, hasPartitions: seed % 3 > 0)
+  /// What became of some generated histories.
+  private struct Tally {
+    var legal = 0
+    var illegal = 0
+    var undecided = 0
+    var missed = 0
+    var withLosses = 0
+    var withPartitions = 0
+  }
+
+  private func compare(_ seeds: Range<UInt64>) throws -> Tally {
+    var tally = Tally()
+    for seed in seeds.map(Int.init) {
       let mutations = [0, 1, 1, 1, 2][seed % 5]
-      for _ in 0..<mutations { history.mutate(using: &random) }
-      if history.hasLostSession { withLosses += 1 }
-      if history.hasPartition { withPartitions += 1 }
+      let history = Self.history(of: seed, mutations: mutations)
+      if history.hasLostSession { tally.withLosses += 1 }
+      if history.hasPartition { tally.withPartitions += 1 }
       let (failed, found) = try judge(history)
-      guard let isLegal = ExhaustiveSearch(history).isLinearizable else {
-        undecided += 1
-        continue
-      }
-      if isLegal {
-        legal += 1
+      switch ExhaustiveSearch(history).isLinearizable {
+      case nil: tally.undecided += 1
+      case true?:
+        tally.legal += 1
         #expect(
           failed.isEmpty && found.witnesses.map(\.text) == [],
           "seed \(seed): \(failed) \(found.witnesses.map(\.text)) \(history)")
-      } else {
-        illegal += 1
+      case false?:
+        tally.illegal += 1
         #expect(mutations > 0, "seed \(seed): \(history)")
-        if failed.isEmpty || found.judgement != .violated { missed += 1 }
+        if failed.isEmpty || found.judgement != .violated { tally.missed += 1 }
       }
     }
+    return tally
+  }
+
+  private static func history(of seed: Int, mutations: Int) -> SmallHistory {
+    var random = SeededGenerator(seed: UInt64(seed))
+    var broker = SpecifiedBroker(kind: .quorum, random: random)
+    var history = broker.run(messages: 3 + seed / 15 % 3, hasPartitions: seed % 3 > 0)
+    for _ in 0..<mutations { history.mutate(using: &random) }
+    return history
+  }
+
+  @Test(.needs(.time)) func theSuiteAgreesWithAnExhaustiveSearch() async throws {
+    async let first = compare(Sample.seeds(0..<50_000))
+    async let second = compare(Sample.seeds(50_000..<100_000))
+    let parts = try await [first, second]
+    func sum(_ figure: (Tally) -> Int) -> Int { parts.map(figure).reduce(0, +) }
+    let (legal, illegal) = (sum(\.legal), sum(\.illegal))
     print(
-      "\(legal) legal, \(illegal) illegal, \(undecided) undecided, \(missed) missed, "
-        + " \(withLosses) with lost sessions, "
-        + "\(withPartitions) with partitions")
+      "\(legal) legal, \(illegal) illegal, \(sum(\.undecided)) undecided, \(sum(\.missed)) missed, "
+        + "\(sum(\.withLosses)) with lost sessions, \(sum(\.withPartitions)) with partitions")
     // A tenth of the seeds scatters more.
-    #expect((missed + undecided) * (Sample.isComplete ? 100 : 70) < illegal)
-    #expect(min(legal, illegal, withLosses, withPartitions) * 4 > legal + illegal)
+    #expect((sum(\.missed) + sum(\.undecided)) * (Sample.isComplete ? 100 : 80) < illegal)
+    #expect(min(legal, illegal, sum(\.withLosses), sum(\.withPartitions)) * 4 > legal + illegal)
+  }
+
+  /// Each has a delivery in flight when a partition begins, during which a get finds nothing.
+  @Test(arguments: [10_525, 21_610])
+  func aDeliveryInFlightMayEmptyTheQueue(seed: Int) throws {
+    let history = Self.history(of: seed, mutations: 0)
+    #expect(try judge(history).linearizability.witnesses.map(\.text) == [])
   }
 
   @Test(arguments: [QueueKind.quorum, .mirrored, .plain])

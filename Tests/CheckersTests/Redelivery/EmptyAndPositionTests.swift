@@ -160,6 +160,8 @@ import Testing
     findEmpty(&story)
     story.settle(first)
     story.deliver(second)
+    // Just before a fault, a delivery may be in flight and never arrive.
+    story.wait(.seconds(6))
     story.fault(0, "kill", .proved)
     story.settle(second)
     story.deliver(ready)

@@ -52,7 +52,7 @@ struct NaiveRedelivery {
       var since = doubt.since
       if let session = doubt.session, log.aliveUntil(session) == .max {
         if log.disturbedFrom == .max { continue }
-        since = max(since, log.disturbedFrom)
+        since = max(since, log.disturbedFrom - 5_000_000_000)
       }
       guard since <= instant else { continue }
       if doubt.most == .max { return nil }
