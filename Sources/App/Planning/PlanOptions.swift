@@ -259,7 +259,8 @@ package struct PlanOptions: Sendable {
     resolved.needsEveryFault = isMeasured && faults.steps.contains(where: \.isOptional)
     // A boot can outlast the tail. The library and the suite have their own timing.
     let awaitsBoot =
-      !scenario.isFromLibrary && scenario.exercises.isEmpty && !faults.hasOptionalSteps
+      ScenarioLibrary.named(scenario.name)?.steps != scenario.steps && scenario.exercises.isEmpty
+      && !faults.hasOptionalSteps
       && resolved.loadExtension == .zero
       && faults.steps.contains { $0.fault.kind.startsNode }
     if load == nil, faults.hasTriggers || awaitsBoot, !isMeasured,

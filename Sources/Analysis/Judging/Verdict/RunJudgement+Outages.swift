@@ -6,8 +6,10 @@ extension RunJudgement {
   /// Makes a queue answer for an outage that outlasted the faults: it counts as a lack of progress,
   /// and no program is to blame for waiting.
   mutating func blameOutages(in plan: TestPlan) {
+    // The simulator's unrecorded faults, such as its memory alarms, last as long as the load.
+    let hasCalmEnd = LivenessPlan(plan).unrecordedEffects.isEmpty
     for (place, queue) in queues.enumerated()
-    where queue.figure(.unfinishedOutage) != nil && !queue.concerns(.progress)
+    where hasCalmEnd && queue.figure(.unfinishedOutage) != nil && !queue.concerns(.progress)
       && !plan.queues[place].waived.contains(.progress)
       && queue.finding(.progress)?.witnesses.contains(where: { $0.symptom == .noConfirms }) == true
     {

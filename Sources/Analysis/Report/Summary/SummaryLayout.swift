@@ -54,7 +54,7 @@ struct SummaryLayout {
     for row in table.rows.indices {
       for column in table.rows[row].cells.indices {
         let text = table.rows[row].cells[column].text
-        table.rows[row].cells[column].text = Readable.shortened(text, to: 21)
+        table.rows[row].cells[column].text = Readable.shortened(text, to: 17)
       }
     }
     let room = max(18, table.labelRoom(in: style.width))

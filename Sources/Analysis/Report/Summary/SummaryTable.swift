@@ -93,7 +93,9 @@ struct SummaryTable {
     let measure = MeasureCatalogue.measure(MeasureName.longestUnavailability)
     return row(measure.label + ", cluster-wide") { type in
       var cell = FigureTable.cell(measure, type.figure(of: measure))
-      cell.text = type.outageBound + cell.text
+      // A cell has no room for the words before minutes and seconds.
+      let isLong = cell.text.count > 8 && !type.outageBound.isEmpty
+      cell.text = (isLong ? "≥ " : type.outageBound) + cell.text
       return cell
     }
   }

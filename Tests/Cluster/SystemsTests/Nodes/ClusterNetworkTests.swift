@@ -98,8 +98,8 @@ import Testing
     await network.claim.release()
     #expect(
       told(network) == [
-        "h1 /there /dir/token/network n1-n2 n1-n3 n3-n1 n3-n2",
-        "h2 /there /dir/token/network n2-n1 n2-n3", "local /here /run/network c.n1 c.n2 c.n3",
+        "h1 /there /dir/token/network n1-n2 n1-n3 n3-n1 n3-n2 probe",
+        "h2 /there /dir/token/network n2-n1 n2-n3 probe", "local /here /run/network c.n1 c.n2 c.n3",
       ])
     let mixed = try await self.network([
       (LocalHost(), "127.0.0.1"), (NamedHost("h2"), "127.0.0.3"),
@@ -108,7 +108,7 @@ import Testing
     #expect(
       told(mixed) == [
         "local /here /run/network n1-n2 n1-n3 n3-n1 n3-n2 c.n1 c.n2 c.n3",
-        "h2 /there /dir/token/network n2-n1 n2-n3",
+        "h2 /there /dir/token/network n2-n1 n2-n3 probe",
       ])
   }
 
