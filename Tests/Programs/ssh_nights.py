@@ -11,7 +11,17 @@ import shutil
 import sys
 import time
 
-from ssh_lab import ADDRESSES, HOME, HOSTS, ROOT, USER_ID, Lab, enter_namespaces, finish, wait_for
+from ssh_lab import (
+    ADDRESSES,
+    HOME,
+    HOSTS,
+    ROOT,
+    USER_ID,
+    Lab,
+    enter_namespaces,
+    finish,
+    wait_for,
+)
 
 CRASH = """
 name: short

@@ -1,5 +1,6 @@
 """Outages that last from a failed or unanswered publish until the next confirm."""
 
+from operator import itemgetter
 from typing import Any
 
 from recounting.history import History
@@ -20,7 +21,7 @@ def find(history: History, side: list[Any], end: tuple[int, float],
     found: list[tuple[Span, bool]] = []
     late: list[int] = []
     since, waiting, last, served = None, 0, 0, None
-    for order, at, ended in sorted(marks, key=lambda mark: mark[0]):
+    for order, at, ended in sorted(marks, key=itemgetter(0)):
         if ended is None:
             since, waiting = at if since is None else since, waiting + 1
             continue
