@@ -166,6 +166,12 @@ extension HistoryFacts {
       Unseen(since: $0.invoked, most: $0.action == .drain ? nil : 1)
     }
     // What a session got and never read goes back only with the session, or by a disturbance.
+    // It may have been in flight for five seconds when that began.
+    let events = history.events
+    let inFlight = events.indices.first {
+      disturbed < events.count && events[disturbed].at <= events[$0].at + .seconds(5)
+    }
+    let earliest = inFlight.map { $0 - 1 } ?? disturbed
     let alive = sessions.filter { $0.lost == nil }.flatMap(\.consumes).map(\.operation)
     let consumers = history.events.enumerated().compactMap { place, event -> Unseen? in
       guard case .invoked(let invocation) = event.event, invocation.queue == queue,
@@ -173,7 +179,7 @@ extension HistoryFacts {
       else { return nil }
       let isAlive = alive.contains(invocation.operation)
       return Unseen(
-        since: isAlive ? max(place, disturbed) : place, most: prefetch == 0 ? nil : Int(prefetch))
+        since: isAlive ? max(place, earliest) : place, most: prefetch == 0 ? nil : Int(prefetch))
     }
     return doubts + consumers
   }

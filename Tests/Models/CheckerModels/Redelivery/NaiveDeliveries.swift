@@ -223,7 +223,7 @@ struct NaiveDeliveries {
       }
       bound = max(bound, other.asked?.at ?? consumerBound(of: session, before: other.place))
     }
-    for (operation, end) in ends where end.place <= last {
+    for (operation, end) in ends where end.place <= min(last, lost[session] ?? .max) {
       guard case .ok(let answer) = end.outcome, let known = invocations[operation],
         let write = writes[operation], write.session == session, write.place < end.place
       else { continue }
