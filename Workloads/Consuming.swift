@@ -57,11 +57,11 @@ extension WorkloadParameter {
 
 extension WorkloadSettings {
   /// The consumers that use basic.consume.
-  func subscribers(answers: AnswerMix = AnswerMix()) -> ConsumerGroup {
+  func subscribers() -> ConsumerGroup {
     ConsumerGroup(
       perNode: self["consumers-per-node"],
       consumption: Consumption(
-        supply: .push(prefetch: Int(self["prefetch"])), hold: hold, answers: answers))
+        supply: .push(prefetch: Int(self["prefetch"])), hold: hold))
   }
 
   /// The consumers that poll with basic.get.

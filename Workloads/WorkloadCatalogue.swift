@@ -9,8 +9,15 @@ public enum WorkloadCatalogue {
     return builtIn + later.filter { own in !added.contains { $0.name == own.name } } + added
   }
 
+  /// The workloads whose behaviours are fixed, among which a search draws by default.
+  package static var fixed: [any Workload.Type] {
+    all.filter { $0 != GeneratedWorkload.self && $0 != CombinedWorkload.self }
+  }
+
   /// Those added since StoatKit was released. A program's own workload may have the same name.
-  private static let later: [any Workload.Type] = [RoutingWorkload.self]
+  private static let later: [any Workload.Type] = [
+    RoutingWorkload.self, GeneratedWorkload.self, CombinedWorkload.self,
+  ]
 
   /// In the order in which help lists them.
   package static let builtIn: [any Workload.Type] = [

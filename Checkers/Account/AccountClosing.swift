@@ -27,6 +27,8 @@ package struct AccountClosing {
       findings[finding.queue] = index
     }
     let late = Dictionary(record.lateConfirms.map { ($0.queue, 1) }, uniquingKeysWith: +)
+    let closed = Dictionary(
+      record.lateConfirms.filter(\.isClose).map { ($0.queue, 1) }, uniquingKeysWith: +)
     let before = Set(report.totals.flatMap(\.measures))
     for place in report.accounts.indices {
       let queue = report.accounts[place].queue
@@ -40,7 +42,8 @@ package struct AccountClosing {
       side.missing += repeatElement(.init(.foreign, .unaccounted(.noRule)), count: unplaced)
       report.accounts[place].add(side)
       report.totals[place].add(side)
-      report.totals[place].lateConfirms = late[queue, default: 0] + recorded.sideConfirms.late
+      report.totals[place].lateConfirms =
+        late[queue, default: 0] - closed[queue, default: 0] + recorded.sideConfirms.late
       report.totals[place].undecidedCopies = side.undecided.count
       report.totals[place].unaccounted = report.accounts[place].unaccounted.count
       guard let index = findings[queue] else { continue }

@@ -15,15 +15,19 @@ struct DropAnalysis: Sendable {
   /// The witnessed messages that a full queue can have dropped, if what filled it was lost later.
   private var behindLosses: Set<Int> = []
   private let missing: [MissingMessage]
+  /// By queue: the stays of the messages that an operator removed.
+  private let removed: [[Backlog.Stay]]
   private let log: DropLog
   private let index: HistoryIndex
   private let routes: DeadLetterRoutes
 
   init(
-    _ missing: [MissingMessage], log: DropLog, index: HistoryIndex, routes: DeadLetterRoutes,
+    _ missing: [MissingMessage], removed: [[Backlog.Stay]], log: DropLog, index: HistoryIndex,
+    routes: DeadLetterRoutes,
     criteria: Criteria
   ) {
     self.missing = missing
+    self.removed = removed
     self.log = log
     self.index = index
     self.routes = routes
@@ -149,7 +153,7 @@ struct DropAnalysis: Sendable {
 
   /// The messages that left the queue in another way than by its length limit, or can have.
   private func survivors(_ numbers: [Int], _ drops: QueueDrops, of place: Int) -> [Backlog.Stay] {
-    var stays: [Backlog.Stay] = []
+    var stays = removed[place]
     for number in numbers where exemptions[number] != nil || exemptionsIfUnseen[number] != nil {
       let message = missing[number]
       let leftAt = possiblyUnseen.contains(number) ? nil : drops.passedOver(message)
@@ -182,7 +186,7 @@ struct DropAnalysis: Sendable {
     let isDisturbed = !log.disturbance.isNone
     let stay = Duration.nanoseconds(goneAt - trace.invokedAt)
     if allowance.canExpire(within: stay, isDisturbed: drops.hazards.mayExpireEarly)
-      || allowance.clientsCanLose
+      || allowance.clientsCanLose || allowance.isEmptiedByOperator
       || allowance.policy.deliveryLimit != nil
     {
       return goneAt
@@ -215,7 +219,7 @@ extension Exemption {
   /// The outcome of a missing message that it explains.
   package var fate: Fate {
     switch self {
-    case .automaticAcks, .transientMessages, .deletedQueue, .transientQueue, .discarded:
+    case .automaticAcks, .transientMessages, .deletedQueue, .transientQueue, .discarded, .purged:
       .lostByClientChoice
     case .destroyedReplicas, .undoneDeclare: .undrained
     default: .droppedByPolicy

@@ -64,7 +64,9 @@ struct PossibleDrops: Sendable {
     let hadFailure = had(Exemption.automaticAcks.causes) || hadClientFailure
     let policy = allowance.policy
     let cause: String
-    if allowance.canExpire(
+    if allowance.isEmptiedByOperator {
+      cause = "an operator's purge or delete"
+    } else if allowance.canExpire(
       within: now - firstPublish, isDisturbed: had(.failures + [.clockChanged]))
     {
       cause = "its message TTL"

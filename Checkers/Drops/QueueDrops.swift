@@ -135,7 +135,9 @@ struct QueueDrops: Sendable {
   /// the queue was confirmed empty. The message had left the queue by then, unless it was delivered
   /// unseen. Nil for a message whose position in the queue is unknown.
   func passedOver(_ missing: MissingMessage) -> Int64? {
-    guard missing.path == [place], deliveries(of: missing) == 0 else { return nil }
+    guard missing.path == [place], allowance.keepsOrder, deliveries(of: missing) == 0 else {
+      return nil
+    }
     var receipt = receipts.first(publishedAfter: missing.confirmedAt)
     if let first = receipt, hazards.splits.occur(between: missing.invokedAt, and: first) {
       // Another publisher may have reached another master.

@@ -30,6 +30,7 @@ struct ChannelOrder {
     var queue: UInt16
     var isDeadLettered: Bool
     var consumer: Int32
+    var priority: UInt8?
   }
 
   /// How much later than the broker a client may notice that its consumer has ended.
@@ -37,6 +38,8 @@ struct ChannelOrder {
 
   private(set) var violations: [Overtaken] = []
   private let record: HistoryRecord
+  /// By queue. Only messages of one priority keep their order.
+  private let marks: [MessageMarks?]
   /// The delivery of the latest message on each route.
   private var latest: [Route: Int32] = [:]
   /// By queue whose dead letters keep their order: when it may have requeued a delivery unseen.
@@ -44,6 +47,7 @@ struct ChannelOrder {
 
   init(_ record: HistoryRecord, under effects: FaultEffects, ledgers: inout [QueueLedger]) {
     self.record = record
+    marks = record.queues.indices.map { record.planWithUsage(of: $0)?.usage.marks }
     for place in record.queues.indices where record.ordersDeadLetters(of: place) {
       interruptions[place] = interruptions(of: place)
     }
@@ -69,7 +73,8 @@ struct ChannelOrder {
     let hold = record.holds[Int(number)]
     let route = Route(
       publisher: message.session, queue: message.queue, isDeadLettered: hold.queue != message.queue,
-      consumer: hold.session)
+      consumer: hold.session,
+      priority: marks[Int(message.queue)]?.priority(of: message.message))
     let other = latest.updateValue(number, forKey: route)
     if let other, operation(of: other) > message.operation { latest[route] = other }
     return other
@@ -93,6 +98,8 @@ struct ChannelOrder {
     guard let origin = record.number(of: record.messageID(of: number)),
       case let published = record.messages[Int(origin)], case let source = Int(published.queue),
       let times = interruptions[source], record.routes.hop(from: source, to: Int(hold.queue)) == 1,
+      // With `reject-publish-dlx`, a nacked message is dead-lettered without joining the queue.
+      marks[source] == nil || published.isConfirmed,
       MessageCopy(published, in: record).firstSeenAt > hold.receivedAt
     else { return }
     let (publishedAt, at) = (published.invokedAt.instant, hold.receivedAt.instant)

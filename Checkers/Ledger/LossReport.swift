@@ -149,6 +149,7 @@ struct LossReport {
       switch published.outcome {
       case .notWritten: "not sent"
       case .returned: "returned"
+      case _ where published.flags.contains(.closedInOrder): "followed by an orderly close"
       default: passage.isConfirmed ? "confirmed" : "indeterminate"
       }
     let ended = passage.endedAt.map { ", \(outcome) at \($0.instant.text)," } ?? ""

@@ -151,11 +151,13 @@ struct MessageOutcomes {
       ledgers[place].totals.allowsPolicyDrops = allowances.contains { $0.policy.canDrop }
       ledgers[place].totals.allowsClientLosses = allowances.contains { $0.clientsCanLose }
     }
+    let removed = allowRemovals(under: effects)
     let passages = missing.flatMap(\.unexplained)
     if passages.isEmpty { return }
     let log = DropLog(record, faults: models.drops, under: effects)
     let analysis = DropAnalysis(
-      passages.map(missingMessage), log: log, index: record.index, routes: record.routes,
+      passages.map(missingMessage), removed: removed, log: log, index: record.index,
+      routes: record.routes,
       criteria: criteria)
     allow { number, _ in
       analysis.exemptions[number].map {
@@ -163,6 +165,24 @@ struct MessageOutcomes {
       }
     }
     allowHandovers(in: log)
+  }
+
+  /// Returns, by queue, when the messages that an operator removed can have been in it.
+  private mutating func allowRemovals(under effects: FaultEffects) -> [[Backlog.Stay]] {
+    var stays = ledgers.map { _ in [Backlog.Stay]() }
+    var explained: [MessageID: ExemptionCount] = [:]
+    for place in ledgers.indices where !record.queues[place].operations.isEmpty {
+      let removals = Removals(of: place, in: record, under: effects)
+      let causes = removals.explain(missing[place].unexplained)
+      if !removals.all.isEmpty { ledgers[place].totals.allowsClientLosses = true }
+      for published in missing[place].unexplained.map(\.published) {
+        guard let removal = causes[published.message] else { continue }
+        explained[published.message] = .init(removal.exemption, count: 1, hasEvidence: true)
+        stays[place].append(Backlog.Stay(from: published.invokedAt, until: removal.until))
+      }
+    }
+    if !explained.isEmpty { allow { explained[$1] } }
+    return stays
   }
 
   private mutating func allowHandovers(in log: DropLog) {

@@ -33,6 +33,7 @@ struct Overtakings {
     interruptions.sort()
     // A message that has left a queue with a dead-letter queue may be in that one.
     guard queue.deadLetters == nil else { return }
+    guard record.planWithUsage(of: place)?.usage.marks.priorities ?? 0 < 2 else { return }
     let disturbances = effects.only(.disturbances, in: EffectScope(consumersOf: queue))
     var all: [(publishedAt: Instant, passedAt: Instant)] = []
     for hold in record.queues[place].holds.lazy.map({ record.holds[Int($0)] })

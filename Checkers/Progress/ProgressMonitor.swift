@@ -30,6 +30,8 @@ struct ProgressMonitor: Sendable {
     var suspicion: Stall?
     /// Whether it was owed progress when the load ended.
     var wasOwedAtEnd = false
+    /// Whether a consumer with a higher priority may get all messages.
+    var isOutranked = false
   }
   /// A backlog of this many messages may raise a memory alarm.
   private static let largeBacklog = 10_000
@@ -90,6 +92,8 @@ struct ProgressMonitor: Sendable {
       guard let queue = try? index.place(of: client.queue) else { return nil }
       clientPlaces[Int(client.id.rawValue)] = clients.count
       clients.append(Client(description: client, queue: queue))
+      clients[clients.count - 1].isOutranked =
+        queues[queue].plan.usage?.ranksConsumers == true && client.node != header.nodes.max()
       if client.role == .consumer { queues[queue].consumers += 1 }
     }
   }
@@ -213,6 +217,7 @@ struct ProgressMonitor: Sendable {
         publishedAt: message.invokedAt.instant, at: now, calmSince: condition.lastChange)
       succeed(client)
       lastConfirm = now
+    case .completed where message.flags.contains(.closedInOrder): succeed(client)
     case .completed: clients[client].publisher.fail(at: now, calmSince: condition.lastChange)
     case _ where place(of: message.session) == nil: break
     case .written:
@@ -281,7 +286,7 @@ struct ProgressMonitor: Sendable {
     let isReachable = queue.reachableNodes.contains(clients[place].description.node)
     // The active consumer may be working, or be on a node that cannot be reached.
     let mayWait =
-      queue.deliversToOneConsumer
+      (queue.deliversToOneConsumer || clients[place].isOutranked)
       && (queue.isHeld || queue.reachableNodes.count < record.header.nodes.count)
     clients[place].consumer.sample(
       isOwed: isReachable && !mayWait, deliveries: queue.offers, backlog: queue.backlog, at: now)
@@ -307,7 +312,7 @@ struct ProgressMonitor: Sendable {
     if let stall = stall(of: client, at: now, deadline: Self.patience) {
       return stall.witness.symptom == .unansweredPublish ? nil : stall
     }
-    guard let idle = client.consumer.idle, now - idle.since >= Self.patience,
+    guard let idle = client.consumer.idle, !client.isOutranked, now - idle.since >= Self.patience,
       queues[client.queue].hasPassedOver(idle)
     else { return nil }
     return makeStall(
@@ -335,7 +340,8 @@ struct ProgressMonitor: Sendable {
       return found
     }
     guard let idle = client.consumer.idle,
-      let starved = queues[client.queue].starvation(of: idle, at: now, deadline: deadline)
+      let starved = queues[client.queue].starvation(of: idle, at: now, deadline: deadline),
+      starved.symptom == .noDeliveries || !client.isOutranked
     else { return nil }
     let others = queues[client.queue].offers - idle.deliveries
     let meanwhile = queues[client.queue].plan.kind == .stream ? "appended" : "other consumers"

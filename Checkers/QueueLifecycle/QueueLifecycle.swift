@@ -92,7 +92,7 @@ package struct QueueLifecycle: Checker {
       guard case .churn(let operation)? = event.evidence, let node = event.node,
         let queue = event.queue
       else { throw CheckerFailure("a queue operation at \(now.text) lacks its queue or node") }
-      if operation.routing != nil { return }
+      if operation.routing != nil || operation.byOperator != nil { return }
       let place = try index.place(of: queue)
       let key = Key(node: node, number: operation.number)
       let slot = templates[place].places[key] ?? templates[place].queues.count

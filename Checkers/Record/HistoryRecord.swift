@@ -44,8 +44,8 @@ package struct HistoryRecord: Sendable {
   package internal(set) var delays: [(message: Int32, delay: Duration)] = []
   /// The publishes that repeated an unconfirmed one; nil unless publishers resend.
   package internal(set) var resends: [(message: Int32, original: MessageID)]?
-  /// The messages that reached the dead-letter queue that witnesses drops.
-  package internal(set) var witnessedDrops: Set<MessageID> = []
+  /// When messages first reached the dead-letter queue that witnesses drops.
+  package internal(set) var witnessedDrops: [MessageID: Int64] = [:]
   /// In their order.
   package internal(set) var strayAnswers: [StrayAnswer] = []
   /// Set if the publishes of a channel are not numbered 1, 2, 3 and so on.

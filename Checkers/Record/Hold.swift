@@ -34,6 +34,8 @@ package struct Hold: Sendable {
     @inlinable package static var contested: Flags { Flags(rawValue: 32) }
     /// Its settlement had the flag `multiple`.
     @inlinable package static var settledInBulk: Flags { Flags(rawValue: 64) }
+    /// It was requeued by basic.reject.
+    @inlinable package static var rejected: Flags { Flags(rawValue: 128) }
   }
 
   /// The broker sent it no earlier than this.

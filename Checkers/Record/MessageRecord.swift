@@ -30,6 +30,8 @@ package struct MessageRecord: Sendable {
     @inlinable package static var numbered: Flags { Flags(rawValue: 32) }
     /// Its ack was a confirm, rather than the end of a return.
     @inlinable package static var promised: Flags { Flags(rawValue: 64) }
+    /// It had no confirm, and the broker answered the close of its channel.
+    @inlinable package static var closedInOrder: Flags { Flags(rawValue: 128) }
   }
 
   package let message: MessageID
@@ -61,6 +63,8 @@ package struct LateConfirm: Hashable, Sendable {
   package var message: MessageID
   package var queue: QueueID
   package var at: Instant
+  /// Whether it stands for the answer to an orderly close, and not for an ack.
+  package var isClose = false
 }
 
 /// An ack, nack or return that belongs to no outstanding publish.

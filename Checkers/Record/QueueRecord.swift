@@ -58,6 +58,7 @@ package struct QueueRecord: Sendable {
   /// The most confirmed messages that no consumer had received yet.
   package internal(set) var mostWaiting = 0
   package internal(set) var hasDropWitness = false
+  package internal(set) var operations: [OperatorRecord] = []
   package internal(set) var availability: QueueAvailability
 
   var lastActivity = Instant.always

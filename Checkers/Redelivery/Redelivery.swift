@@ -54,7 +54,9 @@ package struct Redelivery: RecordChecker {
       let spans = ReadySpans(of: period, in: record)
       position.add(requeuePosition(of: place, period, spans, HiddenHolds(of: period, in: record)))
     }
-    judge(position, of: place, letters: letters, mostlyDisturbed: mostlyDisturbed, into: &report)
+    let hasPriorities = record.planWithUsage(of: place)?.usage.marks.priorities ?? 0 > 1
+    let disorder = letters ?? (hasPriorities ? "its messages have priorities" : nil)
+    judge(position, of: place, letters: disorder, mostlyDisturbed: mostlyDisturbed, into: &report)
   }
 
   private func judgeEmpties(

@@ -47,8 +47,9 @@ struct Credit {
   private var isCancelled = false
   private var subscriptions = 0
   private var largest = 0
-  /// When the consumer last subscribed again, and the prefetch of the subscription before.
-  private var replaced: (at: Int64, prefetch: Int) = (.min, 0)
+  /// Until when deliveries of the subscription before the last can arrive, and its prefetch.
+  private var replaced: (until: Int64, prefetch: Int) = (.min, 0)
+  private var cancelledAt = Int64.min
   private(set) var limit = Int.unlimited
 
   init(of consumer: Consumer, under failures: QueueFailures) {
@@ -66,7 +67,7 @@ struct Credit {
       apply(request, open: &open)
     }
     // A delivery that is read together with the answer to a cancel belongs to the old subscription.
-    if arrival == replaced.at, replaced.prefetch > 0, prefetch < .unlimited {
+    if arrival <= replaced.until, replaced.prefetch > 0, prefetch < .unlimited {
       replaced.prefetch -= 1
       prefetch += 1
       largest = max(largest, prefetch)
@@ -88,11 +89,14 @@ struct Credit {
   mutating func exceed() { prefetch += 1 }
 
   private mutating func apply(_ request: RequestRecord, open: inout OpenHolds) {
-    guard request.kind == .consume else { return isCancelled = true }
+    guard request.kind == .consume else {
+      return (isCancelled, cancelledAt) = (true, request.endedAt)
+    }
     if isCancelled, prefetch < .unlimited {
       // The acks for an earlier subscription can give credit to one that reuses its tag.
       open.removeAll(endingBy: request.invokedAt - 1)
-      replaced = (request.invokedAt, prefetch)
+      // A cancel with `no-wait` ends after the consume behind it has begun.
+      replaced = (max(request.invokedAt, cancelledAt), prefetch)
       prefetch = open.count
     }
     prefetch =

@@ -10,6 +10,8 @@ struct SpecificationResult {
   private let description: QueueDescription
   private let writer: ViolationWriter
   private let witnessLimit: Int
+  /// `priority-order` checks the order of such a queue.
+  private let hasPriorities: Bool
   private let ofFIFO: [SpecificationViolation]
   private let ofBag: [SpecificationViolation]
   /// The deliveries that only a release explains.
@@ -24,7 +26,8 @@ struct SpecificationResult {
     self.witnessLimit = max(1, witnessLimit)
     writer = ViolationWriter(queue: queue)
     let check = SpecificationCheck(queue, lost: lost, starts: &starts)
-    (ofFIFO, released) = check.violations(isOrdered: true, starts: starts)
+    hasPriorities = queue.record.planWithUsage(of: queue.place)?.usage.marks.priorities ?? 0 > 1
+    (ofFIFO, released) = check.violations(isOrdered: !hasPriorities, starts: starts)
     // What an ordered queue can do, an unordered one can do too.
     ofBag = ofFIFO.isEmpty ? [] : check.violations(isOrdered: false, starts: starts).all
   }
@@ -84,7 +87,9 @@ struct SpecificationResult {
       return vacuity.finding(
         guarantee, of: description.id, log(of: violations), confirmed: recorded.confirmed,
         exercises: exercises,
-        untested: answered == 0 ? "no dequeue was answered" : nil
+        untested: answered == 0
+          ? "no dequeue was answered"
+          : hasPriorities && guarantee == .linearizableFIFO ? "its messages have priorities" : nil
       ).exempting(
         [ExemptionCount(.requeuedMessages, count: requeued, hasEvidence: true)], under: rules)
     }

@@ -90,13 +90,18 @@ extension RecordBuilder {
     note(.other)
   }
 
-  /// Counts the confirms of churned and bound queues, and notes what the witness of drops got.
+  /// Counts the confirms of churned and bound queues, and notes what operators did and what the
+  /// witness of drops got.
   mutating func countSideClient(_ event: BrokerEvent) throws(CheckerFailure) {
     note(.other)
-    if case .dropped(let message)? = event.dropReport { record.witnessedDrops.insert(message) }
+    if case .dropped(let message)? = event.dropReport, record.witnessedDrops[message] == nil {
+      record.witnessedDrops[message] = now
+    }
     guard let id = event.queue, let queue = try? record.index.place(of: id) else { return }
     if event.dropReport == .bound { record.queues[queue].hasDropWitness = true }
-    guard case .churn(let operation)? = event.evidence, operation.isPublish else { return }
+    guard case .churn(let operation)? = event.evidence else { return }
+    if let operated = operation.byOperator { return try take(operation, operated, on: queue) }
+    guard operation.isPublish else { return }
     let publish = SidePublish(
       queue: id, node: event.node, number: operation.number, message: operation.message)
     if operation.stage == .info { overdueSidePublishes.insert(publish) }

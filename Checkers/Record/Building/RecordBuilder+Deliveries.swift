@@ -103,6 +103,7 @@ extension RecordBuilder {
       var hold = record.holds[Int(number)]
       (hold.end, hold.endedAt, hold.endPosition) = (Hold.End(settlement.kind), now, position)
       if settlement.multiple { hold.flags.insert(.settledInBulk) }
+      if settlement.kind == .reject { hold.flags.insert(.rejected) }
       record.holds[Int(number)] = hold
       channels[session].sending.free(at: now)
       if hold.end == .requeued, hold.message >= 0, !record.messages[Int(hold.message)].isDeadLetter

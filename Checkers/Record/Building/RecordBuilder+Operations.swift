@@ -131,6 +131,10 @@ extension RecordBuilder {
         "publish \(message.operation) ends with the answer \(answer), not a confirm")
     case .fail(let failure): message.outcome = failure == .returned ? .returned : .notWritten
     case .info(.nacked): message.outcome = .nacked
+    case .info(.closedInOrder) where !message.flags.contains(.numbered):
+      message.outcome = .interrupted
+      message.flags.insert(.closedInOrder)
+      closedPublishes.append(number)
     case .info(let doubt): message.outcome = doubt == .timeout ? .timedOut : .interrupted
     }
     message.endedAt = now

@@ -47,6 +47,7 @@ package struct RecordBuilder: Sendable {
   /// The operations that ended as indeterminate before they were written.
   var unwritten: [OperationID: OpenOperation] = [:]
   var resends: ResendTracker?
+  var closedPublishes: [Int32] = []
   var overdueSidePublishes: Set<SidePublish> = []
   var currentSessions: [ClientID: Int] = [:]
   var isLoading = false
@@ -111,6 +112,7 @@ package struct RecordBuilder: Sendable {
       record.sessions[place].confirms.unanswered = channel.publishes.all.map(\.value)
     }
     record.lastEventAt = now
+    promiseClosedPublishes()
     return record
   }
 

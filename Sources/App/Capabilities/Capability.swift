@@ -28,6 +28,10 @@ package enum Capability: Hashable, Sendable {
   case routing
   /// Several channels per connection.
   case sharedConnections
+  /// The methods and flags that only generated workloads use.
+  case variedMethods
+  /// Changing the policy of one queue during a run.
+  case policyChanges
   /// Links that lose packets.
   case packetLoss
   /// Links that duplicate or reorder packets.

@@ -52,6 +52,14 @@ extension SystemCapabilities {
         "\(name) does not implement pause_if_all_down",
         remedy: "use ignore, pause_minority or autoheal, or test RabbitMQ"))
     system.remove(
+      .policyChanges,
+      because: Limitation(
+        "\(name) cannot change a queue's limits during a run",
+        remedy: "remove policy-changes, or test RabbitMQ"))
+    system.remove(
+      .negativeLimits,
+      because: Limitation("is not valid on \(name)", remedy: "remove it, or test RabbitMQ 4"))
+    system.remove(
       .operatorPolicies,
       because: Limitation(
         "\(name) has no operator policies",

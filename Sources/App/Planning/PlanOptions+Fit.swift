@@ -40,6 +40,7 @@ extension PlanOptions {
   /// Throws if the parameters of the workload contradict each other or exceed a limit together: as
   /// bad data if the scenario alone has that problem, and as bad usage if options caused it.
   package func checkWorkload() throws {
+    if drawsBehaviours { return try withDrawnBehaviours().checkGroups() }
     guard groups.isEmpty else { return try checkGroups() }
     try checkTraffic()
     guard let problem = WorkloadProblem.first(in: plan()) else { return }

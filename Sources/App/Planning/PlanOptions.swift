@@ -77,6 +77,8 @@ package struct PlanOptions: Sendable {
   var groups: [GroupOptions] = []
   /// Whether `groups` stand for those of the user's installation.
   package internal(set) var testsInstallation = false
+  /// The behaviours that the system lacks, by their parameters; they are left out of each draw.
+  package var unsupportedBehaviours: [String] = []
   /// What precedes the queue type in the names of the queues.
   var queueNamePrefix = ""
 
@@ -202,6 +204,7 @@ package struct PlanOptions: Sendable {
   /// The plan of the control run: the same clients, no fault, a short load. Slow publishers get the
   /// time for half as much again as has to be confirmed, up to that of the run with faults.
   package func controlPlan() -> TestPlan {
+    if drawsBehaviours { return withDrawnBehaviours().controlPlan() }
     if let grouped = groupedControlPlan() { return grouped }
     var control = plan(of: ScenarioLibrary.none, name: "control", load: nil)
     let interval = control.workload.settings.entries.first { $0.name == "publish-interval-ns" }
@@ -244,7 +247,7 @@ package struct PlanOptions: Sendable {
   }
 
   private func plan(of scenario: Scenario, name: String, load: Duration?) -> TestPlan {
-    let (faults, length) = scenario.resolve(seed: seed, netTick: cluster.netTick)
+    let (faults, length) = scenario.resolve(seed: seed, netTick: cluster.netTick, kinds: kinds)
     var resolved = plan(name: name, faults: faults, load: load ?? length)
     resolved.exercises = scenario.exercises.filter { kinds.contains($0.queueType) }
     // A length that the user gives is exact, unless a step is still waiting for its trigger.
@@ -272,6 +275,7 @@ package struct PlanOptions: Sendable {
   }
 
   package func plan(name: String, faults: FaultSchedule, load: Duration) -> TestPlan {
+    if drawsBehaviours { return withDrawnBehaviours().plan(name: name, faults: faults, load: load) }
     if let grouped = groupedPlan(name: name, faults: faults, load: load) { return grouped }
     let settings = WorkloadSettings(workload.parameters, choosing: parameters)
     // Policies match by name, and the control must get the settings of the faulted run.
@@ -286,7 +290,7 @@ package struct PlanOptions: Sendable {
       name: name, seed: seed, cluster: cluster, leader: NodeID(1), queues: queues,
       workload: WorkloadPlan(name: workload.name, settings: settings), schedule: faults,
       load: load, deadlines: deadlines, criteria: criteria)
-    plan.traffic = traffic
+    plan.traffic = traffic.setting(choicesOf: plan.workload, to: true)
     plan.simulator = scenario.simulator
     resolveTraffic(in: &plan)
     require(of: &plan, isFaulted: !faults.steps.isEmpty)

@@ -105,6 +105,6 @@ struct WorkloadProblem: Equatable {
 
   /// The first problem of either kind.
   static func first(in plan: TestPlan) -> WorkloadProblem? {
-    ofBounds(in: plan) ?? ofLoad(in: plan)
+    ofBounds(in: plan) ?? ofBehaviours(in: plan) ?? ofLoad(in: plan)
   }
 }

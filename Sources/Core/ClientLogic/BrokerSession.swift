@@ -56,6 +56,17 @@ package enum SessionCommand: Hashable, Sendable {
   indirect case subscribe(OperationID, Subscription)
   /// Cancel the consumer with this tag; its unacknowledged deliveries can still be settled.
   case cancel(OperationID, tag: String)
+  /// Cancel a consumer and start it again under its tag, both with `no-wait`. The second operation
+  /// completes when the broker has taken both.
+  indirect case resubscribe(cancel: OperationID, consume: OperationID, Subscription)
+  /// Requeue all deliveries of this incarnation with basic.recover; `tag` is the latest of them.
+  case recover(incarnation: UInt32, tag: UInt64)
+  /// Commit or roll back the publishes of a transactional session.
+  case endTransaction(OperationID, commits: Bool)
+  /// Remove the ready messages of a queue; the outcome counts them as `ready`.
+  case purge(OperationID, queue: String)
+  /// Use this style from now on. It must precede the first connection.
+  indirect case adopt(SessionStyle)
   /// Close the channel in order; the session then opens another.
   case closeChannel
   /// Close the connection in order; the session then reconnects.
@@ -70,6 +81,8 @@ package enum SessionEvent: Hashable, Sendable {
   case opened(incarnation: UInt32)
   /// The channel or its connection is gone; its deliveries can no longer be settled.
   case lost(incarnation: UInt32, reason: SessionLoss)
+  /// The broker answered the orderly close of a session without confirms.
+  case closeAnswered
   /// An attempt to open failed; the session will try again. The code is the broker's, if it gave
   /// one.
   case attemptFailed(reason: String, code: UInt16? = nil)

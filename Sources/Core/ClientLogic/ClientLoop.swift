@@ -14,6 +14,8 @@ package final class ClientLoop {
   private let sink: (TimedEvent) -> Void
   private let schedule: (Instant) -> Void
   private var interpreter: Interpreter
+  /// By client.
+  private let styles: [SessionStyle?]
   private var sessions: [any BrokerSession] = []
   private var inbox = Deque<Interpreter.Input>()
   private var actions: [Interpreter.Action] = []
@@ -35,6 +37,7 @@ package final class ClientLoop {
     self.sink = sink
     self.schedule = schedule
     interpreter = Interpreter(clients: clients, queues: queues)
+    styles = clients.map(\.style)
     var failovers: [Failover?] = []
     for client in clients {
       failovers.append(Failover(from: client.description.node, among: client.failoverNodes))
@@ -54,6 +57,7 @@ package final class ClientLoop {
       }
       sessions.append(added ?? connect(client.description, report))
       if let failover { sessions.last?.follow(failover) }
+
     }
     if let planned = clients.first?.witnesses, !planned.isEmpty {
       witnesses = DropWitnessLoop(planned, connect: connect) { [weak self] in
@@ -73,6 +77,7 @@ package final class ClientLoop {
 
   /// Opens all sessions.
   package func start() {
+    for case (let session, let style?) in zip(sessions, styles) { session.submit(.adopt(style)) }
     for session in sessions + (witnesses?.sessions ?? []) { session.start() }
     churn?.start()
   }

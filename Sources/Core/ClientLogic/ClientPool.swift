@@ -33,6 +33,35 @@ package protocol ClientPool: Sendable {
   func snapshot() async throws -> Snapshot
 }
 
+/// Clients beside which an operator can use AMQP.
+package protocol OperatedClientPool: ClientPool {
+  /// Carries out one command through a session of its own. It fails as not written if no session
+  /// opens within `timeout`.
+  func perform(
+    _ command: SessionCommand, on node: NodeID, within timeout: Duration
+  ) async throws -> SessionOutcome
+}
+
+/// Carries out one command on the first channel that opens.
+package struct SingleCommand: Sendable {
+  private var command: SessionCommand?
+  package private(set) var outcome: SessionOutcome?
+
+  package init(_ command: SessionCommand) { self.command = command }
+
+  /// The outcome if the time is up now.
+  package var outcomeAtDeadline: SessionOutcome {
+    outcome ?? (command == nil ? .indefinite(.timeout, "") : .failed(.notWritten))
+  }
+
+  /// Takes what the session reported, and returns what to submit.
+  package mutating func receive(_ event: SessionEvent) -> SessionCommand? {
+    if case .completed(_, let result) = event, outcome == nil { outcome = result }
+    if case .opened = event { return command.take() }
+    return nil
+  }
+}
+
 /// Clients whose thread timestamps and records an event after `observe` has returned.
 package protocol QueuedClientPool: ClientPool {
   /// Returns once every event that was observed so far is in the history.

@@ -12,6 +12,7 @@ extension Interpreter {
       var incarnation: UInt32
       var tag: UInt64
       var choice: AnswerMix.Choice
+      var reach = SettlingHabits.Reach.single
     }
     enum ConsumerState: Hashable, Sendable {
       case idle(retryAt: Instant)
@@ -28,6 +29,8 @@ extension Interpreter {
       var incarnation: UInt32
       /// The sequence numbers of the publishes that the broker has yet to ack or nack, ascending.
       var unanswered = Deque<UInt64>()
+      /// How many consumers it has asked for.
+      var subscriptions = 0
 
       mutating func noteAnswer(to sequence: UInt64, multiple: Bool) {
         if multiple {
@@ -58,6 +61,11 @@ extension Interpreter {
     var schedule: SubscriptionSchedule?
     /// Nil unless it is a publisher with bursts.
     var bursts: BurstTimer?
+    /// Nil unless it is a publisher that works in rounds.
+    var rounds: RoundState?
+    let habits: SettlingHabits?
+    /// A cancel with `no-wait`, which completes with the consume behind it.
+    var pipelinedCancel: OperationID?
     let acknowledgesAutomatically: Bool
     let consumesOnlyInDrain: Bool
     let closesChannelWhenCancelled: Bool
@@ -74,6 +82,8 @@ extension Interpreter {
       schedule = plan.lifecycle.map { SubscriptionSchedule($0, of: plan.description.id) }
       resender = plan.resendsUnconfirmed ? Resender() : nil
       bursts = plan.bursts
+      rounds = plan.rounds.map { RoundState($0, mode: plan.style?.mode ?? .confirmed) }
+      habits = plan.habits
       acknowledgesAutomatically = plan.acknowledgesAutomatically
       consumesOnlyInDrain = plan.consumesOnlyInDrain
       closesChannelWhenCancelled = plan.closesChannelWhenCancelled
@@ -94,6 +104,9 @@ extension Interpreter {
 
   /// Publishes until the generator wants to wait; returns when to ask it again.
   mutating func publish(_ index: Int, at now: Instant, into actions: inout [Action]) -> Instant? {
+    if phase == .recovery, clients[index].rounds?.mode ?? .confirmed != .confirmed {
+      _ = pauseBetweenRounds(index, at: now, into: &actions)
+    }
     if phase == .drain { return publishMarker(index, at: now, into: &actions) }
     guard phase == .load, case .publish(var generator) = clients[index].behaviour else {
       return nil
@@ -107,6 +120,7 @@ extension Interpreter {
       nextBurst = bursts.nextStart(after: now, loadBegan: loadBegan)
     }
     while clients[index].outstanding < Self.maximumOutstanding {
+      if let pause = pauseBetweenRounds(index, at: now, into: &actions) { return pause }
       var situation = Situation(
         now: now, loadBegan: loadBegan, outstanding: clients[index].outstanding,
         isOpen: clients[index].session != nil)
@@ -144,6 +158,10 @@ extension Interpreter {
       clients[index].published += 1
       let operation = invoke(.publish(message), by: index, due: due, at: now, into: &actions)
       clients[index].resender?.begin(operation, publishing: message, bytes: bytes)
+      clients[index].rounds?.sent += 1
+      if clients[index].rounds?.mode ?? .confirmed != .confirmed {
+        clients[index].rounds?.messages[operation] = message
+      }
       if invokeCopies(of: message, due: due, at: now, into: &actions) {
         let command = SessionCommand.publishToExchange(
           operation, key: queue, message: message, bytes: bytes)
@@ -194,6 +212,8 @@ extension Interpreter {
       clients[index].held.removeFirst()
       guard held.incarnation == session.incarnation else { continue }
       switch phase == .drain ? .settle(.ack) : held.choice {
+      case .settle(let kind) where held.reach != .single && phase != .drain:
+        settleAll(with: held, as: kind, by: index, into: &actions)
       case .settle(let kind):
         actions.append(
           .submit(
@@ -204,6 +224,29 @@ extension Interpreter {
         actions.append(.submit(client, .drop))
       }
     }
+  }
+
+  /// Settles `first` and all else that a consumer holds.
+  ///
+  /// basic.recover also requeues the deliveries in flight, which a history could not show. So it is
+  /// used only while there can be none, and a nack otherwise.
+  private mutating func settleAll(
+    with first: Client.Held, as kind: SettlementKind, by index: Int, into actions: inout [Action]
+  ) {
+    let client = clients[index]
+    let tag = client.held.reduce(first.tag) { max($0, $1.tag) }
+    var command = SessionCommand.settle(
+      incarnation: first.incarnation, tag: tag, multiple: true,
+      kind: first.reach == .recover ? .requeue : kind)
+    if first.reach == .recover, case .consume(let consumption) = client.behaviour {
+      let isFull =
+        consumption.supply == .push(prefetch: client.held.count + 1)
+        && client.session?.subscriptions == 1 && client.consumer == .consuming
+      let isIdle = if case .idle = client.consumer { true } else { false }
+      if isFull || isIdle { command = .recover(incarnation: first.incarnation, tag: tag) }
+    }
+    clients[index].held.removeAll()
+    actions.append(.submit(client.description.id, command))
   }
 
   private mutating func ask(
@@ -219,6 +262,7 @@ extension Interpreter {
       let action = Operations.Action.consume(prefetch: UInt16(clamping: prefetch))
       let operation = invoke(action, by: index, at: now, into: &actions)
       clients[index].consumer = .asked(operation)
+      clients[index].session?.subscriptions += 1
       if let offset = clients[index].stream?.attach() {
         var subscription = Subscription(queue: queue, tag: "stoat", prefetch: prefetch)
         subscription.offset = offset
@@ -248,7 +292,8 @@ extension Interpreter {
     }
   }
 
-  /// The number of a client's question behind its deliveries, which is no operation of the history.
+  /// The number of a consumer's question behind its deliveries, and of the end of a publisher's
+  /// transaction. Neither is an operation of the history.
   static func flushing(_ client: ClientID) -> OperationID {
     OperationID(UInt32.max - client.rawValue)
   }

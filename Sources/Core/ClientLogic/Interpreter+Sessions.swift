@@ -9,6 +9,9 @@ extension Interpreter {
     _ event: SessionEvent, of client: ClientID, at now: Instant, into actions: inout [Action]
   ) {
     let index = Int(client.rawValue)
+    if clients[index].rounds != nil, followRound(event, of: index, at: now, into: &actions) {
+      return advance(index, at: now, into: &actions)
+    }
     switch event {
     case .opened(let incarnation):
       let session = newSession()
@@ -22,7 +25,13 @@ extension Interpreter {
     case .written(Self.flushing(client), _, _): break
     case .completed(Self.flushing(client), let outcome):
       if case .counted(let ready, _) = outcome { clients[index].flush = .answered(ready: ready) }
+    case .completed(let operation, .accepted) where operation == clients[index].pipelinedCancel:
+      break
     case .completed(let operation, let outcome):
+      // Deliveries for the cancelled consumer may arrive until the broker has taken the consume.
+      if let cancel = clients[index].pipelinedCancel.take(), cancel != operation {
+        complete(cancel, outcome, of: index, at: now, into: &actions)
+      }
       complete(operation, outcome, of: index, at: now, into: &actions)
     case .attemptFailed(let reason, let code):
       clients[index].refusal = code.map(Refusal.isCertain) == true ? reason : nil
@@ -87,7 +96,7 @@ extension Interpreter {
     case .returned(let incarnation, let message):
       guard let session = clients[index].session(of: incarnation) else { return }
       record(.returned(session, message), at: now, into: &actions)
-    case .opened, .lost, .completed, .consumerCancelled, .attemptFailed: break
+    case .opened, .lost, .completed, .consumerCancelled, .attemptFailed, .closeAnswered: break
     }
   }
 
@@ -112,12 +121,23 @@ extension Interpreter {
       }
       return
     }
-    clients[index].held.append(
-      Client.Held(
-        due: now + consumption.hold, incarnation: incarnation, tag: receipt.tag, choice: choice))
+    var held = Client.Held(
+      due: now + consumption.hold, incarnation: incarnation, tag: receipt.tag, choice: choice)
+    guard let habits = clients[index].habits else { return clients[index].held.append(held) }
+    if case .settle(let kind) = choice {
+      let handling = habits.handling(of: clients[index].received, settledAs: kind)
+      (held.due, held.reach) = (held.due + handling.delay, handling.reach)
+    }
+    held.due = loadBegan + habits.resumption(from: held.due - loadBegan)
+    // It waits behind a settlement that is to cover several deliveries.
+    if let last = clients[index].held.last(where: { $0.reach != .single }) {
+      held.due = max(held.due, last.due)
+    }
+    let place = clients[index].held.lastIndex { $0.due <= held.due }
+    clients[index].held.insert(held, at: place.map { $0 + 1 } ?? 0)
   }
 
-  private mutating func complete(
+  mutating func complete(
     _ operation: OperationID, _ outcome: SessionOutcome, of index: Int, at now: Instant,
     into actions: inout [Action]
   ) {

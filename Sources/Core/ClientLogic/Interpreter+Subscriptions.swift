@@ -19,7 +19,7 @@ extension Interpreter {
     case .consuming:
       guard phase == .load, let end = clients[index].schedule?.end(acceptedBy: now) else { break }
       if end > now { return end }
-      depart(index, at: now, into: &actions)
+      depart(index, prefetch: prefetch, incarnation: incarnation, at: now, into: &actions)
     case .asked, .cancelling, .closing, .cancelled: break
     }
     return nil
@@ -59,10 +59,18 @@ extension Interpreter {
     let operation = invoke(action, by: index, at: now, into: &actions)
     clients[index].outstanding += 1
     clients[index].consumer = .asked(operation)
-    actions.append(.submit(client.id, .subscribe(operation, subscription)))
+    clients[index].session?.subscriptions += 1
+    guard let cancel = clients[index].pipelinedCancel else {
+      return actions.append(.submit(client.id, .subscribe(operation, subscription)))
+    }
+    subscription.prefetch = prefetch
+    actions.append(
+      .submit(client.id, .resubscribe(cancel: cancel, consume: operation, subscription)))
   }
 
-  private mutating func depart(_ index: Int, at now: Instant, into actions: inout [Action]) {
+  private mutating func depart(
+    _ index: Int, prefetch: Int, incarnation: UInt32, at now: Instant, into actions: inout [Action]
+  ) {
     guard let tag = clients[index].schedule?.tag,
       let turn = clients[index].schedule?.depart(at: now)
     else { return }
@@ -72,6 +80,11 @@ extension Interpreter {
     case .resubscribe, .cancel:
       let operation = invoke(.cancel, by: index, at: now, into: &actions)
       clients[index].outstanding += 1
+      if turn.isPipelined {
+        clients[index].pipelinedCancel = operation
+        return subscribe(
+          index, prefetch: prefetch, incarnation: incarnation, at: now, into: &actions)
+      }
       clients[index].consumer = .cancelling(operation, reusesTag: turn.reusesTag)
       command = .cancel(operation, tag: tag)
     case .closeChannel: command = .closeChannel

@@ -112,3 +112,9 @@ public struct MessageDefects: OptionSet, Hashable, Sendable {
     Self.named.filter { contains($0.defect) }.map(\.name)
   }
 }
+
+extension Doubt {
+  /// Ends a publish without confirms when the broker answers the close of its channel or
+  /// connection. The code is AMQP's REPLY_SUCCESS.
+  package static let closedInOrder = Doubt.channelClosed(code: 200)
+}

@@ -55,7 +55,10 @@ struct RunPhases: Sendable {
     }
     try await syncDisks()
     try await pool.enter(.load)
-    warnings += try await load()
+    let operators = executor.plan.queues.compactMap {
+      QueueOperator(of: $0, in: executor, pool: pool, recovery: recovery)
+    }
+    warnings += try await QueueOperator.running(operators) { try await load() }
     if plan.hasStreams,
       plan.schedule.steps.contains(where: { $0.fault.kind.form.tries.contains(.partitions) }),
       let reason = await (executor.system as? any StreamReplication)?.obstacleToCuttingStreams()

@@ -73,7 +73,9 @@ final class StuckClientWatch: Sendable {
     let current = state.withLock { $0 }
     let observation = plan.progressDeadline + LivenessPlan.margin
     for (description, client) in zip(descriptions, current.clients) {
-      guard let queue = queues[description.queue] else { continue }
+      // Behaviours make clients wait on purpose. Their queues claim `progress`, which extends the
+      // load anyway.
+      guard let queue = queues[description.queue], queue.usage == nil else { continue }
       let since =
         description.role == .publisher
         ? stall(ofPublisher: client, lastFault: condition.faults.lastEvent, at: now)

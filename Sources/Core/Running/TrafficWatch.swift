@@ -17,7 +17,9 @@ final class TrafficWatch: Sendable {
 
   /// A watch that observes nothing unless the plan's load may be extended.
   init(_ plan: TestPlan, clients: [ClientPlan]) {
-    publishers = clients.map(\.description).filter { $0.role == .publisher }
+    publishers = clients.filter { $0.style?.mode != .unconfirmed }.map(\.description).filter {
+      $0.role == .publisher
+    }
     isNeeded = plan.loadExtension > .zero
   }
 

@@ -1,6 +1,6 @@
 import Environment
 package import Harness
-import Operations
+package import Operations
 
 extension Scenario {
   /// The schedule and the length of the load for `seed`, on a cluster with this net-tick.
@@ -9,14 +9,14 @@ extension Scenario {
   /// is longer than the scenario's, all times of the steps, and the load, are as many times longer,
   /// rounded down to milliseconds: a partition has to outlast its detection. The tail is not.
   package func resolve(
-    seed: UInt64, netTick: Duration
+    seed: UInt64, netTick: Duration, kinds: [QueueKind] = QueueKind.defaults
   ) -> (FaultSchedule, load: Duration) {
     var draws = SeededGenerator(seed: seed, stream: 0x7363_6865)
     let stretch = Stretch(from: self.netTick ?? Self.usualNetTick, to: netTick)
     var resolved: [FaultStep] = []
     var previous = Trigger.at(.zero)
     var armedFrom: TriggerStart?
-    for step in steps {
+    for step in steps + DrawnFaults.steps(episodes: drawnFaults, seed: seed, kinds: kinds) {
       switch step.beginning {
       case .at(let time):
         previous = .at(stretch.of(time.resolve(&draws)))

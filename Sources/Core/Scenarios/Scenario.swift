@@ -60,6 +60,8 @@ package struct Scenario: Hashable, Sendable {
   package var requirements: [RequirementChange] = []
   /// Whether violations of the liveness guarantees count although they are not required.
   package var claimsLiveness = false
+  /// How many episodes of faults the seed draws after the steps.
+  package var drawnFaults = 0
   /// The rules whose situations its steps aim to reach.
   package var exercises: [ReplicationRule] = []
   /// Differently configured queues, in place of `queues`, `workload` and `traffic`.
@@ -122,7 +124,8 @@ extension Scenario {
 
   /// The fewest nodes with which all its steps can be carried out.
   package var fewestNodes: Int {
-    steps.map(\.fewestNodes).reduce(max(1, groupSize ?? 1, mirroring?.replicas ?? 1), max)
+    steps.map(\.fewestNodes).reduce(
+      max(drawnFaults > 0 ? DrawnFaults.nodes : 1, groupSize ?? 1, mirroring?.replicas ?? 1), max)
   }
 }
 

@@ -30,7 +30,9 @@ package enum ScenarioLibrary {
       topologyFaults, sustainedFaults, diskFaults, operatorFaults,
     ].joined())
   private static let otherTexts =
-    replicationSuite + machineFaults + [lostDeliveries] + streamAndRoutingBugs + [application]
+    replicationSuite + machineFaults + [lostDeliveries] + streamAndRoutingBugs + [
+      application, generated,
+    ]
   private static let texts = generalTexts + bugReproductions + otherTexts
 
   /// The scenario with this name, in any letter case. It parses only that one, because most

@@ -54,7 +54,7 @@ struct ScenarioReader {
       "queues", "workload", "tail", "load", "extend-load", "steps", "expect", "traffic",
       "include-mirrored", "require", "not-require", "claim-liveness", "groups", "deadlines",
       "simulator", "app", "setup", "helper", "generator", "check", "start-in-order", "accept",
-      "exercises", "promised-id", "completed-id",
+      "exercises", "promised-id", "completed-id", "draw-faults",
     ] + ConfigurationReader.members
   /// How names are written.
   static let namePattern = "[a-z][a-z0-9]*(-[a-z0-9]+)*"
@@ -102,6 +102,8 @@ struct ScenarioReader {
     scenario.applications = try commands("app")
     scenario.applicationOptions = try applicationOptions()
     scenario.claimsLiveness = try root.optional("claim-liveness")?.bool() ?? false
+    scenario.drawnFaults =
+      try root.optional("draw-faults")?.integer(in: 0...DrawnFaults.maxEpisodes) ?? 0
     if let given = try root.optional("deadlines") { try scenario.readDeadlines(given) }
     if let given = try root.optional("simulator") {
       scenario.simulator = try SimulatorOptions(given)

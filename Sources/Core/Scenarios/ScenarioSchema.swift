@@ -76,6 +76,9 @@ package enum ScenarioSchema {
     "include-mirrored": flag(
       "Run mirrored queues by default on the embedded broker too (default: false)."),
     "require": guarantees("Further guarantees to require"),
+    "draw-faults": integer(
+      0...Int64(DrawnFaults.maxEpisodes),
+      "The number of episodes of faults that the seed draws after the steps (default: 0)."),
   ]
 
   static func guarantees(_ purpose: String) -> JSONValue {

@@ -4,7 +4,7 @@ package import Harness
 package import Operations
 
 /// All clients of a virtual run: the interpreter and sessions that live on an executor.
-package struct VirtualClientPool: ClientPool {
+package struct VirtualClientPool: OperatedClientPool {
   /// Makes a session to a node under a name, which reports on the executor's thread.
   package typealias Connect =
     @Sendable (NodeID, _ name: String, QueueID?, @escaping (SessionEvent) -> Void) ->
@@ -85,6 +85,26 @@ package struct VirtualClientPool: ClientPool {
       try await executor.sleep(until: min(deadline, executor.now + Self.look))
     }
     return counter.counts
+  }
+
+  package func perform(
+    _ command: SessionCommand, on node: NodeID, within timeout: Duration
+  ) async throws -> SessionOutcome {
+    var single = SingleCommand(command)
+    var session: (any BrokerSession)?
+    session = connect(node, "operator", nil) { event in
+      if let command = single.receive(event) { session?.submit(command) }
+    }
+    defer {
+      session?.stop()
+      session = nil
+    }
+    session?.start()
+    let deadline = executor.now + timeout
+    while single.outcome == nil, executor.now < deadline {
+      try await executor.sleep(until: min(deadline, executor.now + Self.look))
+    }
+    return single.outcomeAtDeadline
   }
 
   /// How often a declaration is looked at.

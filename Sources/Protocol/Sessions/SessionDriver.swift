@@ -112,6 +112,10 @@ package struct SessionDriver: Sendable {
     var translated: [ChannelCommand] = []
     translated.reserveCapacity(commands.count)
     for command in commands {
+      if case .adopt(let style) = command, lane == 0 {
+        machine.configuration.confirms = style.mode == .confirmed
+        machine.configuration.isTransactional = style.mode == .transactional
+      }
       if let ending = Self.ending(by: command, on: lane) {
         feed(.submitAll(translated, lane: lane), at: now)
         translated.removeAll()

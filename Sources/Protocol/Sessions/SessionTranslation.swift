@@ -21,6 +21,10 @@ package struct SessionTranslation: Sendable {
   private var nextSettlement: UInt64 = 1 << 32
   /// The commands that ask for counts.
   private var counting: Set<UInt64> = []
+  private var style = SessionStyle()
+  /// The token of a basic.recover that is written and not yet answered.
+  private var recovering: UInt64?
+  private var recovers: Set<UInt64> = []
 
   /// A translation that makes and recognises messages of one run.
   package init(body: MessageBody, queueDefaults: QueueDefaults = .planOnly, noAck: Bool = false) {
@@ -35,9 +39,7 @@ package struct SessionTranslation: Sendable {
   ) {
     switch command {
     case .publish(let operation, let queue, let message, let bytes):
-      let publication = Publication(
-        routingKey: queue, properties: MessageProperties.of(message, isTransient: body.isTransient),
-        body: body.encode(message, bytes: bytes))
+      let publication = publication(of: message, bytes: bytes, to: "", key: queue)
       commands.append(.init(token: UInt64(operation.rawValue), .publish(publication)))
     case .get(let operation, let queue):
       commands.append(.init(token: UInt64(operation.rawValue), .get(queue: queue, noAck: noAck)))
@@ -45,7 +47,18 @@ package struct SessionTranslation: Sendable {
       let subscription = Subscription(queue: queue, tag: Self.consumerTag, prefetch: prefetch)
       subscribe(operation, subscription, into: &commands)
     case .settle(let incarnation, let tag, let multiple, let kind):
-      commands.append(settlement(incarnation, tag, multiple, kind))
+      settle(incarnation, tag, multiple, kind, into: &commands)
+    case .recover(let incarnation, let tag):
+      let token = settlementToken(tag, multiple: true, .requeue)
+      recovers.insert(token)
+      commands.append(.init(token: token, .recover(incarnation: incarnation)))
+    case .endTransaction(let operation, let commits):
+      commands.append(.init(token: UInt64(operation.rawValue), commits ? .commit : .rollback))
+    case .purge(let operation, let queue):
+      commands.append(.init(token: UInt64(operation.rawValue), .purge(queue: queue)))
+    case .resubscribe(let cancel, let consume, let subscription):
+      resubscribe(cancel, consume, subscription, into: &commands)
+    case .adopt(let adopted): style = adopted
     case .declare(let operation, let queue, let deadLetters):
       let declaration = QueueDeclaration(queue, deadLetters: deadLetters, defaults: queueDefaults)
       commands.append(.init(token: UInt64(operation.rawValue), .declare(declaration)))
@@ -59,10 +72,7 @@ package struct SessionTranslation: Sendable {
       let binding = QueueBinding(queue: queue, exchange: FanOutExchange.name, routingKey: key)
       commands.append(.init(token: UInt64(operation.rawValue), .bind(binding)))
     case .publishToExchange(let operation, let key, let message, let bytes):
-      let publication = Publication(
-        exchange: FanOutExchange.name, routingKey: key,
-        properties: MessageProperties.of(message, isTransient: body.isTransient),
-        body: body.encode(message, bytes: bytes))
+      let publication = publication(of: message, bytes: bytes, to: FanOutExchange.name, key: key)
       commands.append(.init(token: UInt64(operation.rawValue), .publish(publication)))
     case .route(let operation, let routing):
       let request = routing.operation(body: body, defaults: queueDefaults)
@@ -86,25 +96,73 @@ package struct SessionTranslation: Sendable {
       commands.append(
         .init(token: Self.silentToken, .qos(prefetchCount: UInt16(clamping: prefetch))))
     }
-    let request = ConsumeRequest(
-      queue: subscription.queue, consumerTag: subscription.tag, noAck: noAck,
-      arguments: subscription.arguments)
-    commands.append(.init(token: UInt64(operation.rawValue), .consume(request)))
+    commands.append(.init(token: UInt64(operation.rawValue), .consume(request(for: subscription))))
   }
 
-  private mutating func settlement(
-    _ incarnation: UInt32, _ tag: UInt64, _ multiple: Bool, _ kind: SettlementKind
-  ) -> ChannelCommand {
-    let token = nextSettlement
-    nextSettlement += 1
-    settlements[token] = (tag, multiple, kind)
-    let reference = DeliveryReference(incarnation: incarnation, deliveryTag: tag)
-    switch kind {
-    case .ack: return .init(token: token, .ack(reference, multiple: multiple))
-    case .requeue: return .init(token: token, .nack(reference, multiple: multiple, requeue: true))
-    case .discard: return .init(token: token, .nack(reference, multiple: multiple, requeue: false))
-    case .reject: return .init(token: token, .reject(reference, requeue: true))
+  /// The answer to basic.qos shows that the broker has taken what precedes it.
+  private func resubscribe(
+    _ cancel: OperationID, _ consume: OperationID, _ subscription: Subscription,
+    into commands: inout [ChannelCommand]
+  ) {
+    let prefetch = UInt16(clamping: subscription.prefetch ?? 0)
+    commands += [
+      .init(token: UInt64(cancel.rawValue), .cancelWithoutWaiting(consumerTag: subscription.tag)),
+      .init(token: Self.silentToken, .consumeWithoutWaiting(request(for: subscription))),
+      .init(token: UInt64(consume.rawValue), .qos(prefetchCount: prefetch)),
+    ]
+  }
+
+  private func request(for subscription: Subscription) -> ConsumeRequest {
+    var request = ConsumeRequest(
+      queue: subscription.queue, consumerTag: subscription.tag, noAck: noAck,
+      arguments: subscription.arguments)
+    (request.exclusive, request.noLocal) = (style.consumesExclusively, style.consumesExclusively)
+    return request
+  }
+
+  private func publication(of message: MessageID, bytes: Int, to exchange: String, key: String)
+    -> Publication
+  {
+    var properties = MessageProperties.of(message, isTransient: body.isTransient)
+    properties.priority = style.marks.priority(of: message)
+    properties.expiration = style.marks.expiration(of: message).map {
+      String($0.nanoseconds / 1_000_000)
     }
+    return Publication(
+      exchange: exchange, routingKey: key, mandatory: style.mode != .unconfirmed,
+      properties: properties, body: body.encode(message, bytes: bytes))
+  }
+
+  /// A transactional session commits each settlement. Before every fifth it sends an ack and rolls
+  /// that back, which must change nothing.
+  private mutating func settle(
+    _ incarnation: UInt32, _ tag: UInt64, _ multiple: Bool, _ kind: SettlementKind,
+    into commands: inout [ChannelCommand]
+  ) {
+    let reference = DeliveryReference(incarnation: incarnation, deliveryTag: tag)
+    if style.mode == .transactional, tag % 5 == 0 {
+      commands.append(.init(token: Self.silentToken, .ack(reference, multiple: false)))
+      commands.append(.init(token: Self.silentToken, .rollback))
+    }
+    let operation: ChannelOperation =
+      switch kind {
+      case .ack: .ack(reference, multiple: multiple)
+      case .requeue: .nack(reference, multiple: multiple, requeue: true)
+      case .discard where style.discardsByReject && !multiple && tag % 2 == 0:
+        .reject(reference, requeue: false)
+      case .discard: .nack(reference, multiple: multiple, requeue: false)
+      case .reject: .reject(reference, requeue: true)
+      }
+    commands.append(.init(token: settlementToken(tag, multiple: multiple, kind), operation))
+    if style.mode == .transactional { commands.append(.init(token: Self.silentToken, .commit)) }
+  }
+
+  private mutating func settlementToken(_ tag: UInt64, multiple: Bool, _ kind: SettlementKind)
+    -> UInt64
+  {
+    defer { nextSettlement += 1 }
+    settlements[nextSettlement] = (tag, multiple, kind)
+    return nextSettlement
   }
 
   /// What the harness is told for one event of AMQP; nil if nothing.
@@ -119,6 +177,9 @@ package struct SessionTranslation: Sendable {
       return written(token, publishTag)
     case .completed(let token, let outcome):
       return completed(token, outcome)
+    case .closeAnswered: return .closeAnswered
+    // The recover has requeued it already, and its tag is no longer valid.
+    case .delivered where recovering != nil: return nil
     case .delivered(let delivery):
       let receipt = SessionReceipt(
         tag: delivery.arguments.deliveryTag, redelivered: delivery.arguments.redelivered,
@@ -140,6 +201,7 @@ package struct SessionTranslation: Sendable {
       return .written(operation, incarnation: incarnation, sequence: tag ?? 0)
     }
     guard let settlement = settlements.removeValue(forKey: token) else { return nil }
+    if recovers.contains(token) { recovering = token }
     return .settled(
       incarnation: incarnation, tag: settlement.tag, multiple: settlement.multiple,
       kind: settlement.kind)
@@ -152,8 +214,12 @@ package struct SessionTranslation: Sendable {
       if counting.remove(token) != nil, case .ok(.declared(_, let ready, let consumers)) = outcome {
         return .completed(operation, .counted(ready: Int(ready), consumers: Int(consumers)))
       }
+      if case .ok(.purged(let count)) = outcome {
+        return .completed(operation, .counted(ready: Int(count), consumers: 0))
+      }
       return .completed(operation, SessionOutcome(outcome, body: body))
     }
+    if !recovers.isEmpty, recovers.remove(token) != nil, recovering == token { recovering = nil }
     settlements[token] = nil
     return nil
   }
@@ -165,7 +231,8 @@ package struct SessionTranslation: Sendable {
     case .returned(let returned):
       .returned(
         incarnation: incarnation,
-        returned.token == nil ? .foreign : body.decode(returned.body).message)
+        returned.token == nil && style.mode == .confirmed
+          ? .foreign : body.decode(returned.body).message)
     }
   }
 

@@ -19,7 +19,8 @@ package struct CheckerSuite: Sendable {
     DeliveryProtocol.self, Prefetch.self, Availability.self, LogPatterns.self, Redelivery.self,
     ReplicaAgreement.self, Promotion.self, Orphans.self, SingleActive.self, QueueLifecycle.self,
     ClusterRecovery.self, ProgressChecker.self, StreamChecker.self, RoutingChecker.self,
-    StateMachineSafety.self, DiskSpace.self, InternalErrors.self,
+    StateMachineSafety.self, DiskSpace.self, InternalErrors.self, QueueLimits.self,
+    DeadLetterOrder.self, PriorityOrder.self, FinalRemoval.self, BehaviourCounts.self,
   ]
 
   /// The names of all checkers, as on the command line.

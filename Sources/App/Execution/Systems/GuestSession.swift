@@ -65,7 +65,13 @@ extension GuestQueues {
       subscription.queue += suffix
       return .subscribe(operation, subscription)
     case .route: preconditionFailure("the routing workload is refused on an attached cluster")
-    case .settle, .cancel, .closeChannel, .closeConnection, .drop: return command
+    case .resubscribe(let cancel, let consume, var subscription):
+      subscription.queue += suffix
+      return .resubscribe(cancel: cancel, consume: consume, subscription)
+    case .purge(let operation, let queue): return .purge(operation, queue: queue + suffix)
+    case .settle, .cancel, .recover, .endTransaction, .adopt, .closeChannel, .closeConnection,
+      .drop:
+      return command
     }
   }
 }

@@ -112,6 +112,10 @@ extension SystemSpec {
       if !traits.startsNodes { capabilities.remove(.packetLoss, because: lack) }
     }
     guard client != .stoat else { return }
+    capabilities.remove(
+      .variedMethods,
+      because: Limitation(
+        "a behaviour uses methods or flags that only --client stoat supports", remedy: "use it"))
     capabilities.remove(.routing, because: .routing)
     capabilities.remove(
       .sharedConnections,

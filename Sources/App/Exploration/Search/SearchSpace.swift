@@ -50,7 +50,7 @@ struct SearchSpace {
     omissions.forEach(notices.show)
     var target = GenerationTarget(
       capabilities, kinds: base.kinds,
-      workloads: input.workload == nil ? WorkloadCatalogue.all : [base.workload])
+      workloads: input.workload == nil ? WorkloadCatalogue.fixed : [base.workload])
     let keepsMessages = !plan.queueAllowances.contains { $0.canLose || $0.retention != nil }
     let drawsRouting = capabilities.supports(.routing) && system.traits.isRabbitMQ && keepsMessages
     if input.workload == nil, !drawsRouting {

@@ -47,19 +47,24 @@ extension QueueGroup {
     for queue in primary where !kinds.contains(queue.kind) { kinds.append(queue.kind) }
     queues = max(1, primary.count / max(1, kinds.count))
     workload = plan.workload.name
-    traffic = plan.traffic
+    traffic = plan.traffic.setting(choicesOf: plan.workload, to: false)
     leader = plan.leader
     parameters = plan.workload.settings.entries
     for queue in primary {
-      for entry in queue.options.arguments.entries { arguments[entry.key] = entry.value }
-      for entry in queue.policy.entries { policy[entry.key] = entry.value }
-      for entry in queue.operatorPolicy.entries { operatorPolicy[entry.key] = entry.value }
+      // What a behaviour sets must go when the behaviour is removed.
+      let own = queue.usage == nil ? nil : plan.workloadQueues(for: queue).first
+      arguments.add(queue.options.arguments, except: own?.options.arguments)
+      policy.add(queue.policy, except: own?.policy)
+      operatorPolicy.add(queue.operatorPolicy, except: own?.operatorPolicy)
     }
     let standard = Mirroring(replicas: 0, syncMode: .automatic, promoteOnFailure: .always)
     if let queue = primary.first(where: { $0.kind == .mirrored }), queue.mirroring != standard {
       mirroring = queue.mirroring
     }
-    let members = primary.first { $0.kind == .quorum }?.groupSize ?? 0
+    let quorum = primary.first { $0.kind == .quorum }
+    let isOwnSize =
+      quorum?.usage != nil && quorum.flatMap { plan.workloadQueues(for: $0).first }?.groupSize != 0
+    let members = isOwnSize ? 0 : quorum?.groupSize ?? 0
     groupSize = min(members, plan.cluster.nodes)
     guard let type = WorkloadCatalogue.named(workload) else { return }
     let declared = type.parameters
@@ -110,8 +115,17 @@ extension TestPlan {
     var bare = queue
     bare.id = QueueID(0)
     bare.options = QueueOptions()
+    if bare.usage != nil { (bare.policy, bare.operatorPolicy, bare.groupSize) = ([:], [:], 0) }
     guard let type = WorkloadCatalogue.named(workload.name) else { return [bare] }
     let settings = WorkloadSettings(type.parameters, choosing: workload.settings.entries)
     return type.queues([bare], parameters: settings)
+  }
+}
+
+extension QueueSettings {
+  fileprivate mutating func add(_ other: QueueSettings, except known: QueueSettings?) {
+    for entry in other.entries where known?[entry.key] != entry.value {
+      self[entry.key] = entry.value
+    }
   }
 }

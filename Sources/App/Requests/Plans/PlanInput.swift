@@ -81,6 +81,11 @@ package struct PlanInput: Sendable {
           "\(other.1.rawValue) is named twice by --require and --not-require")
       }
     }
+    if options.drawsBehaviours {
+      options.unsupportedBehaviours = PlanOptions.behaviours(unsupportedOn: options.kinds) {
+        capabilities.refusals(of: $0).count
+      }
+    }
     notices.noteConfiguration(of: options)
     try options.checkFit()
     notices.note(options.plan())

@@ -8,7 +8,7 @@ package import Operations
 ///
 /// `@unchecked Sendable`: everything mutable is touched on the event loop only; the methods that
 /// may be called from elsewhere hop there first.
-package final class ClientHost: QueuedClientPool, @unchecked Sendable {
+package final class ClientHost: QueuedClientPool, OperatedClientPool, @unchecked Sendable {
   /// Makes a session to a node under a name; `report` must be called on the event loop only.
   package typealias Connect =
     @Sendable (NodeID, _ name: String, QueueID?, any EventLoop, @escaping (SessionEvent) -> Void) ->
@@ -79,6 +79,23 @@ package final class ClientHost: QueuedClientPool, @unchecked Sendable {
         }
       } expire: {
         .success(counter.counts)
+      }
+    }
+  }
+
+  package func perform(
+    _ command: SessionCommand, on node: NodeID, within timeout: Duration
+  ) async throws -> SessionOutcome {
+    let (loop, connect) = (loop, connect)
+    return try await TaskSession<SessionOutcome>.perform(on: loop) { task in
+      var single = SingleCommand(command)
+      return task.run(within: timeout) {
+        connect(node, "operator", nil, loop, $0)
+      } receive: { event in
+        if let command = single.receive(event) { task.submit(command) }
+        if let outcome = single.outcome { task.finish(.success(outcome)) }
+      } expire: {
+        .success(single.outcomeAtDeadline)
       }
     }
   }

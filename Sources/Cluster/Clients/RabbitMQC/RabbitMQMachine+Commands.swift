@@ -48,7 +48,8 @@ extension RabbitMQMachine {
       subscribe(operation, subscription, until: now + timeout)
     case .cancel(let operation, let tag):
       admit(operation, .cancel(consumerTag: tag), until: now + timeout)
-    case .route: preconditionFailure("the routing workload is refused with rabbitmq-c")
+    case .route, .resubscribe, .recover, .endTransaction, .purge, .adopt:
+      preconditionFailure("a plan with \(command) is refused with rabbitmq-c")
     case .closeChannel: closeChannel(at: now)
     case .closeConnection: closeConnection()
     case .drop: drop(at: now)

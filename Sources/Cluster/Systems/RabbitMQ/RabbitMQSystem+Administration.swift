@@ -118,3 +118,16 @@ extension RabbitMQSystem: QueueRemoval {
     _ = try await onAnyNode(expression, asking: "the deletion of the queues")
   }
 }
+
+extension RabbitMQSystem: PolicyChanges {
+  package func replacePolicy(of queue: QueuePlan) async throws(SystemFailure) {
+    guard PlannedPolicy.policy(of: queue, layout.erlangName(of:)).isEmpty else {
+      return try await set(
+        PolicyCommand(queues: [queue], erlangName: layout.erlangName(of:), removesOthers: false))
+    }
+    let name = (PlannedPolicy.namePrefix + queue.name).erlangBinary
+    _ = try await onAnyNode(
+      "ok = rabbit_policy:delete(<<\"/\">>, \(name), <<\"stoat\">>), <<>>",
+      asking: "the removal of the policy of \(queue.name)")
+  }
+}

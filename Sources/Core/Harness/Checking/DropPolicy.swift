@@ -47,6 +47,9 @@ package struct DropPolicy: Hashable, Sendable {
       maxLength: lowest("max-length").map { Int($0) },
       maxLengthBytes: lowest("max-length-bytes").map { Int($0) },
       overflow: Self.overflow(of: queue))
+    if let expiration = queue.usage?.marks.expiration, expiration > .zero {
+      messageTTL = min(messageTTL ?? expiration, expiration)
+    }
     if queue.kind == .quorum,
       let limit = lowest("delivery-limit", declared: Int64(queue.options.deliveryLimit)),
       limit < Self.unreachableDeliveryLimit

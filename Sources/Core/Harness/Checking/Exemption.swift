@@ -25,6 +25,7 @@ package enum Exemption: String, Hashable, Sendable, CaseIterable {
   case discarded
   case lostAck = "lost-ack"
   case unroutedDeadLetter = "unrouted-dead-letter"
+  case purged
   // These leave the guarantee violated, and only keep it from failing a command.
   case documentedLoss = "documented-loss"
   case expectation
@@ -54,6 +55,7 @@ package enum Exemption: String, Hashable, Sendable, CaseIterable {
     case .lostAck: ("message", "delivered again after a failure that can lose its ack")
     case .discarded: ("message", "rejected by a program, without a dead-letter exchange")
     case .unroutedDeadLetter: ("message", "dead-lettered to no queue")
+    case .purged: ("message", "removed by a purge")
     case .documentedLoss: ("violation", "documented for the queue type when nodes fail")
     case .expectation: ("violation", "predicted by the expectation")
     }

@@ -63,4 +63,8 @@ extension Guarantee {
   package static var stableOffsets: Guarantee { Guarantee(.stableOffsets) }
   package static var noSkips: Guarantee { Guarantee(.noSkips) }
   package static var routing: Guarantee { Guarantee(.routing) }
+  package static var queueLimits: Guarantee { Guarantee(.queueLimits) }
+  package static var deadLetterOrder: Guarantee { Guarantee(.deadLetterOrder) }
+  package static var priorityOrder: Guarantee { Guarantee(.priorityOrder) }
+  package static var finalRemoval: Guarantee { Guarantee(.finalRemoval) }
 }

@@ -35,6 +35,10 @@ enum BuiltInGuarantee: String, Hashable, Sendable, CaseIterable {
   case stateMachineSafety = "state-machine-safety"
   case diskReclaimed = "disk-reclaimed"
   case noInternalErrors = "no-internal-errors"
+  case queueLimits = "queue-limits"
+  case deadLetterOrder = "dead-letter-order"
+  case priorityOrder = "priority-order"
+  case finalRemoval = "final-removal"
 }
 
 extension BuiltInGuarantee {
@@ -73,6 +77,10 @@ extension BuiltInGuarantee {
     case .stateMachineSafety: .stateMachineSafety
     case .diskReclaimed: .diskReclaimed
     case .noInternalErrors: .noInternalErrors
+    case .queueLimits: .queueLimits
+    case .deadLetterOrder: .deadLetterOrder
+    case .priorityOrder: .priorityOrder
+    case .finalRemoval: .finalRemoval
     }
   }
 }

@@ -99,3 +99,10 @@ extension MeasureKey {
   /// Routed copies that a queue did not receive, and may not have owed.
   package static let undecidedCopies = MeasureKey.other("undecided-copies")
 }
+
+extension MeasureKey {
+  /// How often the history shows the sign of one of a queue's behaviours.
+  package static func occurrences(ofBehaviour name: String) -> MeasureKey {
+    .other("behaviour-" + name)
+  }
+}

@@ -12,6 +12,10 @@ package struct QueueAllowance: Hashable, Sendable {
   /// Whether the queue keeps its messages in memory only. Quorum queues never do.
   package var isTransient = false
   package var resendsUnconfirmed = false
+  /// Whether an operator purges or deletes the queue.
+  package var isEmptiedByOperator = false
+  /// False if messages have priorities.
+  package var keepsOrder = true
   /// Whether a network partition makes nodes pause or restart.
   package var partitionsStopNodes = false
   /// How long the broker may take to notice a failed node.
@@ -29,7 +33,7 @@ package struct QueueAllowance: Hashable, Sendable {
   package var clientsCanLose: Bool { acknowledgesAutomatically || isTransient }
 
   /// Whether a correct broker may fail to deliver a confirmed message.
-  package var canLose: Bool { policy.canDrop || clientsCanLose }
+  package var canLose: Bool { policy.canDrop || clientsCanLose || isEmptiedByOperator }
 
   /// How many messages fit into the queue whatever their size; nil without a length limit.
   package var capacity: Int? {

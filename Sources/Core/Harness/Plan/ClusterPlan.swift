@@ -60,6 +60,8 @@ public struct QueuePlan: Hashable, Sendable {
   package var policy = QueueSettings()
   /// The keys of its operator policy.
   package var operatorPolicy = QueueSettings()
+  /// Nil unless its workload is a combination of behaviours.
+  package var usage: QueueUsage?
 
   /// For StoatKit, whose own `kind` hides that name.
   package var type: QueueKind {

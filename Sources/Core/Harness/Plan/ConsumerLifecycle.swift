@@ -49,6 +49,8 @@ package struct ConsumerChurn: Hashable, Sendable {
     package var absence: Duration
     /// Whether the subscription after a cancel reuses the consumer tag.
     package var reusesTag: Bool
+    /// Whether a resubscription sends its cancel and its consume together, with `no-wait`.
+    package var isPipelined = false
   }
 
   private static let stream: UInt64 = 0x6368_0000_0000
@@ -69,6 +71,8 @@ package struct ConsumerChurn: Hashable, Sendable {
   package var dropped = 0
   /// Thousandths of the cancels after which the consumer tag is reused.
   package var sameTag = 1_000
+  /// Thousandths of the resubscriptions under the same tag that are pipelined.
+  package var pipelined = 0
   /// The id of the first client of the queue group; streams count from it.
   package var firstClient: UInt32 = 0
 
@@ -86,10 +90,13 @@ package struct ConsumerChurn: Hashable, Sendable {
     let departure = self.departure(at: draws.index(of: 1_000))
     let stay = draws.draw(in: 0...(2 * lifetime.nanoseconds))
     let away = draws.draw(in: 0...(2 * absence.nanoseconds))
-    return Turn(
+    var turn = Turn(
       lifetime: .nanoseconds(stay), departure: departure,
       absence: departure == .resubscribe ? .zero : .nanoseconds(away),
       reusesTag: draws.index(of: 1_000) < sameTag)
+    turn.isPipelined =
+      departure == .resubscribe && turn.reusesTag && draws.index(of: 1_000) < pipelined
+    return turn
   }
 
   private func departure(at draw: Int) -> Departure {

@@ -40,7 +40,10 @@ extension TestPlan {
     }
     var allowance = QueueAllowance(queue: queue.id, policy: policy)
     let overhead = queue.kind == .quorum ? Self.propertyBytes : 0
-    allowance.largestMessage = Self.largestBody(of: group.workload).map { $0 + overhead }
+    let largestBody = queue.usage?.largestBody ?? Self.largestBody(of: group.workload)
+    allowance.largestMessage = largestBody.map { $0 + overhead }
+    allowance.isEmptiedByOperator = queue.usage?.isEmptied == true
+    allowance.keepsOrder = queue.usage?.marks.priorities ?? 0 < 2
     allowance.acknowledgesAutomatically = traffic.acknowledgesAutomatically
     allowance.isTransient = traffic.isTransient && !queue.kind.usesMajority
     let smallest = group.workload.settings.entries.first { $0.name == "payload-min-bytes" }
@@ -65,7 +68,8 @@ extension TestPlan {
   package var allowances: [String] {
     let traffic = combinedTraffic()
     var rules: [(text: String, kinds: [QueueKind])] = []
-    for queue in queues {
+    // The limits of a queue with behaviours are listed with those.
+    for queue in queues where group(of: queue.id).queues.allSatisfy({ queues[$0].usage == nil }) {
       for text in allowance(of: queue).policy.sentences {
         let place = rules.firstIndex { $0.text == text } ?? rules.count
         if place == rules.count { rules.append((text, [])) }
@@ -103,6 +107,9 @@ extension TestPlan {
       sentences.append(
         "Publishers resend unconfirmed messages, so consumers may receive a message more than "
           + "once, without the redelivered flag.")
+    }
+    if queues.contains(where: { $0.usage?.isEmptied == true }) {
+      sentences.append("An operator's purge or delete removes the messages that a queue has then.")
     }
     if !consumerTimeouts.isEmpty {
       sentences.append(

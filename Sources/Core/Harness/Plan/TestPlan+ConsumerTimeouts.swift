@@ -11,7 +11,7 @@ extension TestPlan {
     // Erlang integers may have underscores.
     let ofCluster = configured.compactMap { text in Int64(text.filter { $0 != "_" }) }
     var timeouts: [QueueID: Duration] = [:]
-    for queue in queues where traffic(of: queue.id).staysCancelled {
+    for queue in queues where traffic(of: queue.id).staysCancelled || queue.usage != nil {
       let own = [
         queue.options.arguments["x-consumer-timeout"], queue.policy["consumer-timeout"],
         queue.operatorPolicy["consumer-timeout"],

@@ -89,6 +89,7 @@ extension QueuePlan {
       queue.waived = try field("waived", \.waived, .list(declared.guarantee), omitting: [])
       queue.policy = try field("policy", \.policy, .record, omitting: [:])
       queue.operatorPolicy = try field("operator_policy", \.operatorPolicy, .record, omitting: [:])
+      queue.usage = try field("usage", \.usage, .optional(.record), omitting: nil)
       return queue
     }
   }

@@ -160,6 +160,12 @@ public struct ClientPlan: Sendable {
   package var lifecycle: ConsumerLifecycle?
   /// Nil unless it is a publisher with bursts.
   package var bursts: BurstTimer?
+  /// Nil for a session with confirms and default flags.
+  package var style: SessionStyle?
+  /// Nil for a publisher that keeps its channel.
+  package var rounds: PublishRounds?
+  /// Nil for a consumer that settles its deliveries singly and in order.
+  package var habits: SettlingHabits?
 
   /// A client.
   public init(_ description: ClientDescription, _ behaviour: ClientBehaviour) {

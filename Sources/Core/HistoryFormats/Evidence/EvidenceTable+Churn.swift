@@ -13,6 +13,14 @@ extension EvidenceTable {
       .optional(10, "witness", \.witnessVersion, Codec.uint32),
       .optional(12, "publisher", \.publisher, Codec.uint32),
       .optional(15, "routing", \.routing, routing.codec),
+      .optional(17, "operator", \.byOperator, byOperator.codec),
+    ])
+
+  private static let byOperator = FieldTable<OperatorOperation>(
+    blank: OperatorOperation(.purge), missing: "operator's version or action",
+    fields: [
+      .required(2, "version", \.version, Codec.count),
+      .required(4, "action", \.action, Codec.choice("operator's action") { $0.name }),
     ])
 
   private static let routing = FieldTable<RoutingOperation>(

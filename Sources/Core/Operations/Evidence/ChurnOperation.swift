@@ -50,6 +50,8 @@ public struct ChurnOperation: Hashable, Sendable {
   package var publisher: UInt32?
   /// In the routing workload it replaces `function`, and `number` and `publisher` are clients.
   package var routing: RoutingOperation?
+  /// For an operator's action it replaces `function`.
+  package var byOperator: OperatorOperation?
 
   /// An invocation or completion.
   public init(number: Int, function: Function, stage: Stage, message: Int? = nil) {

@@ -88,7 +88,10 @@ struct PublisherStalls {
       }
     case .completed(let operation, let outcome):
       guard let client = open.removeValue(forKey: operation) else { break }
-      guard case .ok = outcome else { return fail(client, at: now) }
+      switch outcome {
+      case .ok, .info(.closedInOrder): break
+      default: return fail(client, at: now)
+      }
       publishers[client]?.unconfirmedSince = nil
       publishers[client]?.failures = []
     default: break

@@ -176,7 +176,9 @@ final class MirrorWatch {
       acknowledgesAutomatically: settings.traffic.acknowledgesAutomatically || clients.hasTaken)
     for index in queues.indices {
       let queue = queues[index].queue
-      let drops = queue.dropPolicy.canDrop || queue.options.messageTTL > .zero
+      let drops =
+        queue.dropPolicy.canDrop || queue.options.messageTTL > .zero
+        || queue.usage?.isEmptied == true
       queues[index].check(
         against: clients, removesWithoutAck: drops || attribution.acknowledgesAutomatically)
       if isFinished { queues[index].checkMasters(on: nodes, startedBefore: now, at: now) }

@@ -18,6 +18,9 @@ enum AwaitedAnswer: Hashable, Sendable {
   case get
   case consume
   case cancel
+  case transactionSelect
+  case transactionEnd
+  case recover
 }
 
 extension ChannelOperation {
@@ -30,7 +33,10 @@ extension ChannelOperation {
   /// The method to send and the answer to wait for; nil for operations without an answer.
   var request: (Method, AwaitedAnswer)? {
     switch self {
-    case .publish, .ack, .nack, .reject: nil
+    case .publish, .ack, .nack, .reject, .consumeWithoutWaiting, .cancelWithoutWaiting: nil
+    case .recover: (.basic(.recover(requeue: true)), .recover)
+    case .commit: (.tx(.commit), .transactionEnd)
+    case .rollback: (.tx(.rollback), .transactionEnd)
     case .get(let queue, let noAck): (.basic(.get(queue: queue, noAck: noAck)), .get)
     case .consume(let request): (.basic(.consume(request.answered)), .consume)
     case .cancel(let tag): (.basic(.cancel(consumerTag: tag)), .cancel)
@@ -67,7 +73,9 @@ extension AwaitedAnswer {
       (.bindExchange, .exchange(.bindOk)), (.unbindExchange, .exchange(.unbindOk)),
       (.declareExchange, .exchange(.declareOk)), (.deleteExchange, .exchange(.deleteOk)),
       (.channelOpen, .channel(.openOk)), (.confirmSelect, .confirm(.selectOk)),
-      (.openingQos, .basic(.qosOk)):
+      (.openingQos, .basic(.qosOk)), (.transactionSelect, .tx(.selectOk)),
+      (.transactionEnd, .tx(.commitOk)), (.transactionEnd, .tx(.rollbackOk)),
+      (.recover, .basic(.recoverOk)):
       .done
     default: nil
     }

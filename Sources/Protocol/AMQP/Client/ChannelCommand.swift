@@ -47,6 +47,13 @@ package enum ChannelOperation: Hashable, Sendable {
   case deleteExchange(exchange: String, ifUnused: Bool = false)
   /// Sets the prefetch count.
   case qos(prefetchCount: UInt16, global: Bool = false)
+  /// As `consume` and `cancel`, with `no-wait`: they complete as `sent`.
+  case consumeWithoutWaiting(ConsumeRequest)
+  case cancelWithoutWaiting(consumerTag: String)
+  /// Requeues all unacknowledged deliveries of an incarnation.
+  case recover(incarnation: UInt32)
+  /// End the transaction of a transactional session.
+  case commit, rollback
 }
 
 /// A message to publish.

@@ -4,6 +4,8 @@ package enum ChannelEvent: Hashable, Sendable {
   case opened(incarnation: UInt32)
   /// An opened incarnation ended; the outcomes of the commands that were left follow at once.
   case lost(incarnation: UInt32, reason: LossReason)
+  /// The broker answered the owner's close of a channel without confirms, or of its connection.
+  case closeAnswered
   /// An attempt to open failed; the session pauses and tries again.
   case attemptFailed(reason: LossReason)
   /// The command's bytes are handed to the shell in this very batch of actions.

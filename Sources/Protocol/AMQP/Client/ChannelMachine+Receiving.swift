@@ -97,13 +97,17 @@ extension ChannelMachine {
     mayAddGets = awaiting.count <= Self.fewGets
   }
 
-  /// The steps of opening, one at a time: open, confirm.select, qos.
+  /// The steps of opening, one at a time: open, confirm.select or tx.select, qos.
   private mutating func openFurther(
     after step: AwaitedAnswer, _ output: inout ChannelOutput
   ) throws(WireError) {
     if step == .channelOpen, configuration.confirms {
       awaiting.append(Awaiting(answer: .confirmSelect))
       return try send(.confirm(.select()), &output)
+    }
+    if step == .channelOpen, configuration.isTransactional {
+      awaiting.append(Awaiting(answer: .transactionSelect))
+      return try send(.tx(.select), &output)
     }
     if step != .openingQos, configuration.prefetch > 0 {
       awaiting.append(Awaiting(answer: .openingQos))

@@ -54,6 +54,15 @@ extension ChannelMachine {
       case .reject(let reference, let requeue):
         let method = BasicMethod.reject(deliveryTag: reference.deliveryTag, requeue: requeue)
         try settle(reference, with: method, token: command.token, &output)
+      case .consumeWithoutWaiting(var request):
+        request.noWait = true
+        try tell(.consume(request), token: command.token, &output)
+        consumerTags.insert(request.consumerTag)
+      case .cancelWithoutWaiting(let tag):
+        try tell(.cancel(consumerTag: tag, noWait: true), token: command.token, &output)
+        if consumerTags.remove(tag) != nil { endedTags.insert(tag) }
+      case .recover(let asked) where asked != incarnation:
+        complete(command.token, .failed(.notWritten(.staleIncarnation)), &output)
       default: try ask(command, deadline: deadline, &output)
       }
     } catch {
@@ -87,6 +96,13 @@ extension ChannelMachine {
     guard reference.incarnation == incarnation else {
       return complete(token, .failed(.notWritten(.staleIncarnation)), &output)
     }
+    try tell(method, token: token, &output)
+  }
+
+  /// Sends a method that has no answer.
+  private mutating func tell(
+    _ method: BasicMethod, token: UInt64, _ output: inout ChannelOutput
+  ) throws(WireError) {
     try send(.basic(method), &output)
     output.actions.append(.event(.written(token: token, publishTag: nil)))
     complete(token, .sent, &output)

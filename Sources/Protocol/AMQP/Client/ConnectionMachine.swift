@@ -62,6 +62,8 @@ package struct ConnectionMachine: Sendable {
   package private(set) var limits: ConnectionLimits
   /// What the broker said about itself, empty before its greeting.
   package private(set) var brokerProperties = FieldTable()
+  /// Whether the broker has answered this side's close.
+  package private(set) var isCloseAnswered = false
   private let configuration: SessionConfiguration
   private var decoder: FrameDecoder
   private var lastRead = Instant.zero
@@ -143,7 +145,10 @@ package struct ConnectionMachine: Sendable {
   ) throws(WireError) {
     if case .closing(let reason) = phase {
       // Once this side has sent its close, only the broker's close or close-ok counts.
-      if case .method(0, .connection(.closeOk)) = frame { finish(reason, &actions) }
+      if case .method(0, .connection(.closeOk)) = frame {
+        isCloseAnswered = true
+        finish(reason, &actions)
+      }
       if case .method(0, .connection(.close)) = frame {
         try? send(.closeOk, at: now, &actions)
         finish(reason, &actions)

@@ -32,6 +32,8 @@ package struct SessionConfiguration: Hashable, Sendable {
   package var prefetch: UInt16 = 0
   /// Whether publishes are confirmed; without confirms a publish completes as `sent`.
   package var confirms = true
+  /// Whether a channel without confirms is transactional.
+  package var isTransactional = false
 
   /// The defaults; set what differs.
   package init() {}

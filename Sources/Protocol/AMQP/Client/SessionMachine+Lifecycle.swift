@@ -69,7 +69,11 @@ extension SessionMachine {
         run(.frame(frame), on: min(Int(frame.channel), lanes.count) - 1, at: now)
       case .blocked(let reason): tellAll(.blocked(reason: reason))
       case .unblocked: tellAll(.unblocked)
-      case .closed(let reason): lose(reason, at: now, disconnecting: true)
+      case .closed(let reason):
+        if reason == .stopped, connection.isCloseAnswered, !configuration.confirms {
+          tellAll(.closeAnswered)
+        }
+        lose(reason, at: now, disconnecting: true)
       }
     }
   }
@@ -112,7 +116,10 @@ extension SessionMachine {
   /// opened or one after another is closed at once; then the connection is given up as well, so
   /// that the pause grows and nobody is asked without end.
   private mutating func channelClosed(_ reason: LossReason, on lane: Int, at now: Instant) {
-    if lanes[lane].isReopening { return openChannel(of: lane, at: now) }
+    if lanes[lane].isReopening {
+      if !configuration.confirms { tell(.closeAnswered, lane) }
+      return openChannel(of: lane, at: now)
+    }
     let wasOpen = lanes[lane].isOpen
     // It has said what became of its commands.
     lanes[lane].channel = nil

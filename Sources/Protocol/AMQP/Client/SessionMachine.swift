@@ -110,8 +110,8 @@ package struct SessionMachine: Sendable {
     var deadline: Instant?
   }
 
-  /// The parameters.
-  package let configuration: SessionConfiguration
+  /// The parameters. A change applies to the channels that open afterwards.
+  package var configuration: SessionConfiguration
   var phase = Phase.idle
   var connection: ConnectionMachine
   var lanes = [Lane()]

@@ -89,7 +89,7 @@ extension Exemption {
     case .destroyedReplicas: [.dataDestroyed]
     case .manualRecovery: [.linkCut, .diskDamaged, .dataDestroyed]
     case .messageTTL, .lengthLimit, .rejectedPublishes, .cancelledConsumer, .consumerTimeout,
-      .streamRetention, .deletedQueue, .discarded, .unroutedDeadLetter, .expectation:
+      .streamRetention, .deletedQueue, .discarded, .unroutedDeadLetter, .purged, .expectation:
       []
     }
   }

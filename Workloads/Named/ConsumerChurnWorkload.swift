@@ -51,14 +51,14 @@ public struct ConsumerChurnWorkload: Workload {
 
   /// Publishers and consumers on every node and queue.
   public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
-    let consumers = settings.subscribers(
-      answers: AnswerMix(seed: seed, requeued: Int(settings["nacked-per-mille"])))
     let interval = Duration.nanoseconds(settings["join-interval-ns"])
     let churn = self.churn
-    return Publishing(seed: seed, settings: settings)
-      .clients(nodes: nodes, queues: queues) { _ in [consumers] }
-      .assigningLifecycles { rank, _ in ConsumerLifecycle(joinDelay: interval * rank, churn: churn)
-      }
+    return Combination(
+      seed: seed, settings: settings, [(.nackRequeues, settings["nacked-per-mille"])]
+    )
+    .clients(nodes: nodes, queues: queues)
+    .assigningLifecycles { rank, _ in ConsumerLifecycle(joinDelay: interval * rank, churn: churn)
+    }
   }
 
   private var churn: ConsumerChurn {

@@ -36,10 +36,11 @@ public struct QueueWorkload: Workload {
 
   /// One publisher and one consumer, or as many as asked for, a node and queue.
   public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
-    var clients = Publishing(seed: seed, settings: settings)
-      .clients(nodes: nodes, queues: queues) { _ in [settings.subscribers(), settings.getters] }
-    let every = UInt32(settings.value(of: Self.unroutable))
-    for index in clients.indices { clients[index].unroutableEvery = every }
-    return clients
+    let behaviours: [(Behaviour, Int64)] = [
+      (.pollers, settings["getters-per-node"]),
+      (.unroutablePublishes, settings.value(of: Self.unroutable)),
+    ]
+    return Combination(seed: seed, settings: settings, behaviours).clients(
+      nodes: nodes, queues: queues)
   }
 }

@@ -29,6 +29,10 @@ public struct LinearizableWorkload: Workload {
 
   /// Publishers and polling consumers on every node and queue.
   public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
-    publishing.clients(nodes: nodes, queues: queues) { _ in [publishing.settings.getters] }
+    let settings = publishing.settings
+    return Combination(
+      seed: publishing.seed, settings: settings, [(.pollers, settings["getters-per-node"])]
+    )
+    .clients(nodes: nodes, queues: queues)
   }
 }

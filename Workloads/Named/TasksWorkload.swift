@@ -31,15 +31,8 @@ public struct TasksWorkload: Workload {
 
   /// Publishers with connections of their own, and workers that share them, on every node.
   public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
-    let settings = publishing.settings
-    var clients = publishing.clients(nodes: nodes, queues: queues) { _ in [settings.subscribers()] }
-    let channels = Int(settings["channels-per-connection"])
-    for node in nodes {
-      let workers = clients.map(\.description).filter { $0.node == node && $0.role == .consumer }
-      for (place, worker) in workers.enumerated() where place % channels > 0 {
-        clients[Int(worker.id.rawValue)].connectionOwner = workers[place - place % channels].id
-      }
-    }
-    return clients
+    var combination = Combination(seed: publishing.seed, settings: publishing.settings)
+    combination.channelsPerConnection = Int(publishing.settings["channels-per-connection"])
+    return combination.clients(nodes: nodes, queues: queues)
   }
 }

@@ -46,21 +46,23 @@ public struct SingleActiveConsumerWorkload: Workload {
   public static func queues(
     _ queues: [QueuePlan], parameters: WorkloadSettings
   ) -> [QueuePlan] {
-    queues.map { queue in
-      var queue = parameters.value(of: nacked) > 0 ? queue.allowingEndlessRequeues() : queue
-      queue.options.singleActiveConsumer = true
-      return queue
+    let requeues = parameters.value(of: nacked) > 0
+    return combination(parameters).queues(queues).map {
+      requeues ? $0.allowingEndlessRequeues() : $0
     }
+  }
+
+  private static func combination(_ settings: WorkloadSettings, seed: UInt64 = 0) -> Combination {
+    let behaviours: [(Behaviour, Int64)] = [
+      (.singleActiveConsumer, 1), (.nackRequeues, settings.value(of: nacked)),
+      (.crashingConsumers, settings["dropped-per-mille"]),
+    ]
+    return Combination(seed: seed, settings: settings, behaviours)
   }
 
   /// Publishers and consumers on every node and queue.
   public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
-    let consumers = settings.subscribers(
-      answers: AnswerMix(
-        seed: seed, requeued: Int(settings.value(of: Self.nacked)),
-        dropped: Int(settings["dropped-per-mille"])))
-    let clients = Publishing(seed: seed, settings: settings)
-      .clients(nodes: nodes, queues: queues) { _ in [consumers] }
+    let clients = Self.combination(settings, seed: seed).clients(nodes: nodes, queues: queues)
     let levels = Int(settings.value(of: Self.priorities))
     let delay = Duration.nanoseconds(settings.value(of: Self.priorityDelay))
     let interval = Duration.nanoseconds(settings.value(of: Self.joinInterval))

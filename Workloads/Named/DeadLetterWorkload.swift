@@ -52,26 +52,20 @@ public struct DeadLetterWorkload: Workload {
   public static func queues(
     _ queues: [QueuePlan], parameters: WorkloadSettings
   ) -> [QueuePlan] {
-    var sources = queues
-    var targets: [QueuePlan] = []
-    for (index, queue) in queues.enumerated() {
-      var target = queue
-      target.id = QueueID(UInt32(queues.count + index))
-      target.name += ".dead"
-      targets.append(target)
-      sources[index].options = QueueOptions(
-        messageTTL: .nanoseconds(parameters["message-ttl-ns"]), deadLetters: target.id,
-        deadLettersSurely: parameters["at-least-once"] == 1)
-    }
-    return sources + targets
+    combination(parameters).queues(queues)
   }
 
   /// Publishers to the queues; consumers of both, of which those of the first discard some.
   public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
-    let discarding = AnswerMix(seed: seed, discarded: Int(settings["discarded-per-mille"]))
-    let isSource = queues.map { $0.deadLetters != nil }
-    return Publishing(seed: seed, settings: settings).clients(
-      nodes: nodes, queues: queues, hasPublishers: { isSource[$0] },
-      consumers: { [settings.subscribers(answers: isSource[$0] ? discarding : AnswerMix())] })
+    Self.combination(settings, seed: seed).clients(nodes: nodes, queues: queues)
+  }
+
+  private static func combination(_ settings: WorkloadSettings, seed: UInt64 = 0) -> Combination {
+    let behaviours: [(Behaviour, Int64)] = [
+      (.messageTTL, settings["message-ttl-ns"]), (.deadLetters, 1),
+      (.atLeastOnceDeadLetters, settings["at-least-once"]),
+      (.discards, settings["discarded-per-mille"]),
+    ]
+    return Combination(seed: seed, settings: settings, behaviours)
   }
 }

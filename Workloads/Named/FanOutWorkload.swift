@@ -29,25 +29,16 @@ public struct FanOutWorkload: Workload {
   public static func queues(
     _ queues: [QueuePlan], parameters: WorkloadSettings
   ) -> [QueuePlan] {
-    var all = queues
-    for (index, queue) in queues.enumerated() {
-      all[index].options.fanOut = queue.id
-      for number in 1..<parameters["bound-queues"] {
-        var bound = all[index]
-        bound.id = QueueID(UInt32(all.count))
-        bound.name += ".bound-\(number + 1)"
-        all.append(bound)
-      }
-    }
-    return all
+    combination(parameters).queues(queues)
   }
 
   /// Consumers of every queue, and publishers for the first queue of each group. The plan's layout
   /// adds the copies that stand for a publisher in the other queues.
   public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
-    let groups = queues.count / Int(settings["bound-queues"])
-    return Publishing(seed: seed, settings: settings).clients(
-      nodes: nodes, queues: queues, hasPublishers: { $0 < groups },
-      consumers: { _ in [settings.subscribers()] })
+    Self.combination(settings, seed: seed).clients(nodes: nodes, queues: queues)
+  }
+
+  private static func combination(_ settings: WorkloadSettings, seed: UInt64 = 0) -> Combination {
+    Combination(seed: seed, settings: settings, [(.fanOut, settings["bound-queues"])])
   }
 }

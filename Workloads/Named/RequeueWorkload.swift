@@ -31,11 +31,12 @@ public struct RequeueWorkload: Workload {
 
   /// Publishers and consumers on every node and queue.
   public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
-    let consumers = settings.subscribers(
-      answers: AnswerMix(
-        seed: seed, requeued: Int(settings["nacked-per-mille"]),
-        rejected: Int(settings["rejected-per-mille"]), dropped: Int(settings["dropped-per-mille"])))
-    return Publishing(seed: seed, settings: settings)
-      .clients(nodes: nodes, queues: queues) { _ in [consumers] }
+    let behaviours: [(Behaviour, Int64)] = [
+      (.nackRequeues, settings["nacked-per-mille"]),
+      (.rejectRequeues, settings["rejected-per-mille"]),
+      (.crashingConsumers, settings["dropped-per-mille"]),
+    ]
+    return Combination(seed: seed, settings: settings, behaviours).clients(
+      nodes: nodes, queues: queues)
   }
 }

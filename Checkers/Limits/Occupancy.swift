@@ -1,0 +1,53 @@
+import Environment
+import Harness
+import Operations
+import Record
+
+/// An upper bound on the number of messages that count towards a queue's length limit, over time;
+/// instants in nanoseconds.
+struct Occupancy {
+  /// The bound from each instant on.
+  private var steps: [(at: Int64, count: Int)] = []
+
+  init(of queue: UsedQueue, _ removals: Removals) {
+    var changes: [(at: Int64, change: Int)] = []
+    for number in queue.recorded.messages {
+      guard let until = Self.departure(of: number, from: queue, removals) else { continue }
+      changes.append((queue.record.messages[Int(number)].invokedAt, 1))
+      changes.append((until, -1))
+    }
+    var count = 0
+    for (at, change) in changes.sorted(by: { ($0.at, $1.change) < ($1.at, $0.change) }) {
+      count += change
+      steps.append((at, count))
+    }
+  }
+
+  /// Until when a message may have counted; nil if it never did.
+  private static func departure(of number: Int32, from queue: UsedQueue, _ removals: Removals)
+    -> Int64?
+  {
+    let message = queue.record.messages[Int(number)]
+    let last = message.last < 0 ? nil : queue.record.holds[Int(message.last)]
+    // A dead letter may count until its new queue has confirmed it.
+    if let dropped = queue.dropTime(of: number), message.outcome != .nacked {
+      return max(dropped, last?.receivedAt ?? .min)
+    }
+    if let last, last.isAcked { return last.receivedAt }
+    if last == nil {
+      let mayBeGone = queue.plan.dropPolicy.canDrop || queue.usage.isEmptied
+      if message.hasFailed || message.outcome == .nacked { return nil }
+      if !message.isConfirmed, !mayBeGone { return nil }
+    }
+    // Only a removal that follows all that is known of it has definitely taken it.
+    let lostAt = last.flatMap { queue.record.sessions[Int($0.session)].lostAt }
+    let known = last.map { $0.end == .abandoned ? lostAt ?? .max : $0.endedAt } ?? message.endedAt
+    return removals.all.first { $0.from > known }?.until ?? .max
+  }
+
+  /// Whether the queue may have held `count` messages at some time in a period.
+  func mayReach(_ count: Int, from start: Int64, to end: Int64) -> Bool {
+    let first = max(0, steps.firstPlace { $0.at < start } - 1)
+    return count <= 0 || steps[first...].lazy.prefix { $0.at <= end }.contains { $0.count >= count }
+  }
+}

@@ -1,0 +1,103 @@
+import Environment
+package import Harness
+package import Operations
+import Scenarios
+import Workloads
+
+extension PlanOptions {
+  var isGenerated: Bool { workload == GeneratedWorkload.self }
+
+  /// Whether the run or one of its groups draws behaviours.
+  package var drawsBehaviours: Bool {
+    groups.isEmpty ? isGenerated : groups.contains { $0.options.isGenerated }
+  }
+
+  /// The same options with a drawn combination in place of each use of the workload `generated`.
+  /// Without groups, each of the queues of a type gets a group, which all types share.
+  func withDrawnBehaviours() -> PlanOptions {
+    var drawn = self
+    if groups.isEmpty {
+      var own = self
+      own.queueLayers = []
+      drawn.queuesOfKind = 1
+      drawn.groups = (0..<queuesOfKind).map { id in
+        var group = ScenarioGroup(id: id, kinds: kinds)
+        // The steps of other scenarios rely on n1 leading.
+        if scenario.drawnFaults > 0 { group.leader = NodeID(UInt32(id % cluster.nodes + 1)) }
+        return GroupOptions(written: group, options: own)
+      }
+    }
+    // The scenarios of a suite continue one sequence, so that a night repeats few pairs.
+    let first =
+      ScenarioLibrary.suite.firstIndex(of: scenario.name).map { ($0 + 1) * drawn.groups.count } ?? 0
+    var sequences: [[WorkloadSettings.Entry]: CombinationDraws] = [:]
+    for index in drawn.groups.indices where drawn.groups[index].options.isGenerated {
+      let fixed = drawn.groups[index].options.parameters
+      var draws = sequences[fixed] ?? CombinationDraws(seed: seed, fixed: fixed)
+      if sequences[fixed] == nil { for _ in 0..<first { _ = draws.next() } }
+      let entries = draws.next().filter {
+        fixed.contains($0) || !unsupportedBehaviours.contains($0.name)
+      }
+      sequences[fixed] = draws
+      drawn.groups[index].options.use(CombinedWorkload.self)
+      for entry in entries { drawn.groups[index].options.set(entry) }
+    }
+    return drawn
+  }
+
+  /// The behaviours that a system lacks, by their parameters. `refusals` counts its objections to a
+  /// plan.
+  package static func behaviours(
+    unsupportedOn kinds: [QueueKind], refusals: (TestPlan) -> Int
+  ) -> [String] {
+    var base = PlanOptions()
+    base.kinds = kinds
+    base.use(CombinedWorkload.self)
+    let usual = refusals(base.plan())
+    return Behaviour.all.filter { behaviour in
+      var probe = base
+      probe.set(behaviour.example)
+      let supplier = Behaviour.all.first { behaviour.need.map($0.traits.contains) == true }
+      if behaviour.need == .limit, let supplier { probe.set(supplier.example) }
+      return refusals(probe.plan()) > usual
+    }.map(\.parameter.name)
+  }
+}
+
+extension Traffic {
+  /// With the delivery choices that a workload's behaviours make set to `isOn`.
+  func setting(choicesOf workload: WorkloadPlan, to isOn: Bool) -> Traffic {
+    guard WorkloadCatalogue.named(workload.name) == CombinedWorkload.self else { return self }
+    var traffic = self
+    let own = CombinedWorkload.traffic(with: workload.settings)
+    for choice in [
+      \Traffic.resendsUnconfirmed, \.acknowledgesAutomatically, \.isTransient, \.failsOver,
+    ]
+    where own[keyPath: choice] {
+      traffic[keyPath: choice] = isOn
+    }
+    return traffic
+  }
+}
+
+extension WorkloadProblem {
+  /// Behaviours that cannot be combined, or that a stream cannot have.
+  static func ofBehaviours(in plan: TestPlan) -> WorkloadProblem? {
+    guard plan.groups.isEmpty else { return ofGroups(in: plan) { ofBehaviours(in: $0) } }
+    guard plan.queues.contains(where: { $0.usage != nil }) else { return nil }
+    if plan.hasStreams {
+      return WorkloadProblem(
+        settings: [], description: "streams have no behaviours; use another workload or queue type")
+    }
+    let behaviours = CombinedWorkload.behaviours(in: plan.workload.settings)
+    for (one, value) in behaviours {
+      for (other, otherValue) in behaviours {
+        guard let reason = one.conflict(with: other) else { continue }
+        return WorkloadProblem(
+          settings: [.init(one.parameter.name, value), .init(other.parameter.name, otherValue)],
+          description: "\(one.name) cannot be combined with \(other.name): \(reason)")
+      }
+    }
+    return nil
+  }
+}

@@ -1,0 +1,174 @@
+import ClientLogic
+import Environment
+import Harness
+import Locks
+import Operations
+import Record
+import SystemControl
+
+/// Purges, redeclares and reconfigures one queue during the load, as its `QueueUsage` says, and
+/// records each action.
+///
+/// A partition may undo a change of the cluster's metadata, after which nobody knows which queue or
+/// policy exists. So only purges are begun while a fault is in force.
+struct QueueOperator: Sendable {
+  private enum Duty: CaseIterable { case purge, redeclare, changePolicy }
+
+  private final class LoadEnd: Sendable {
+    let isReached = Lock(false)
+  }
+
+  /// The life of a policy.
+  private static let policyActions: [OperatorAction] = [
+    .changePolicy, .removePolicy, .setPolicy, .removePolicy, .setPolicy,
+  ]
+  /// How long after the last change of the cluster its metadata may be changed.
+  private static let settlingTime = Duration.seconds(3)
+
+  private let executor: RunExecutor
+  private let pool: any OperatedClientPool
+  private let recovery: RecoveryWatch
+  private let queue: QueuePlan
+  private let usage: QueueUsage
+  private var draws: SeededGenerator
+  private var actions = 0
+  private var policyChanges = 0
+
+  private var plan: TestPlan { executor.plan }
+  private var clock: any RunClock { executor.clock }
+
+  /// Nil if no operator acts on the queue.
+  init?(
+    of queue: QueuePlan, in executor: RunExecutor, pool: any ClientPool, recovery: RecoveryWatch
+  ) {
+    guard let usage = queue.usage, usage.isEmptied || usage.policyInterval > .zero,
+      let pool = pool as? any OperatedClientPool
+    else { return nil }
+    (self.executor, self.pool, self.recovery) = (executor, pool, recovery)
+    (self.queue, self.usage) = (queue, usage)
+    let group = executor.plan.group(of: queue.id).id
+    draws = SeededGenerator(seed: executor.plan.seed, stream: 0x6F70_6572, index: UInt64(group))
+  }
+
+  /// Runs `load` with the operators beside it. They finish the action that they have begun.
+  static func running<Result>(
+    _ operators: [QueueOperator], during load: () async throws -> Result
+  ) async throws -> Result {
+    if operators.isEmpty { return try await load() }
+    let end = LoadEnd()
+    return try await withThrowingTaskGroup(of: Void.self) { group in
+      for worker in operators {
+        group.addTask {
+          var worker = worker
+          try await worker.run(until: end)
+        }
+      }
+      let result = try await load()
+      end.isReached.withLock { $0 = true }
+      try await group.waitForAll()
+      return result
+    }
+  }
+
+  private mutating func run(until end: LoadEnd) async throws {
+    let began = clock.now()
+    var due: [(duty: Duty, at: Instant)] = []
+    for duty in Duty.allCases where interval(of: duty) > .zero { due.append((duty, next(duty))) }
+    while !end.isReached.withLock({ $0 }),
+      let place = due.indices.min(by: { due[$0].at < due[$1].at })
+    {
+      let (duty, at) = due[place]
+      guard at <= clock.now() else {
+        try await clock.sleep(for: min(at - clock.now(), RunExecutor.pollInterval))
+        continue
+      }
+      switch duty {
+      case .purge: try await send(.purge, .purge(OperationID(0), queue: queue.name))
+      // A new queue restarts the deadlines of `progress`, which an extended load is there to test.
+      case .redeclare where isCalm && clock.now() - began < plan.load: try await redeclare()
+      case .changePolicy where isCalm: await changePolicy()
+      case .redeclare, .changePolicy: break
+      }
+      due[place].at = next(duty)
+    }
+  }
+
+  private func interval(of duty: Duty) -> Duration {
+    switch duty {
+    case .purge: usage.purgeInterval
+    case .redeclare: usage.redeclareInterval
+    case .changePolicy: usage.policyInterval
+    }
+  }
+
+  private mutating func next(_ duty: Duty) -> Instant {
+    let mean = interval(of: duty).nanoseconds
+    return clock.now() + .nanoseconds(draws.draw(in: mean / 2...mean + mean / 2))
+  }
+
+  private var isCalm: Bool {
+    let condition = recovery.condition
+    guard let lastFault = condition.faults.lastEvent else { return true }
+    return !condition.faults.isActive && (condition.isWhole || !condition.isPolled)
+      && clock.now() - lastFault >= Self.settlingTime
+  }
+
+  /// Repeats the declaration until it succeeds, since the delete may have taken effect.
+  private mutating func redeclare() async throws {
+    try await send(.delete, .delete(OperationID(0), queue: queue.name))
+    try await clock.sleep(for: .milliseconds(draws.index(of: 2) * draws.index(of: 1_000)))
+    var declared = executor.witnesses?.deadLettering(queue) ?? queue
+    declared.groupSize = queue.replicas(among: plan.cluster.nodes)
+    let target = queue.options.deadLetters.map { plan.queues[Int($0.rawValue)].name }
+    let command = SessionCommand.declare(OperationID(0), queue: declared, deadLetters: target)
+    let deadline = Deadline(after: plan.deadlines.recovery, from: clock.now())
+    var node = plan.group(of: queue.id).leader
+    while try await send(.declare, command, on: node) != .ok, !deadline.hasPassed(at: clock.now()) {
+      try await clock.sleep(for: .seconds(1))
+      node = anyNode()
+    }
+  }
+
+  private mutating func changePolicy() async {
+    guard let system = executor.system as? any PolicyChanges else { return }
+    let action = Self.policyActions[policyChanges % Self.policyActions.count]
+    let node = plan.nodes[0]
+    record(action, .invoke, on: node)
+    do {
+      try await system.replacePolicy(of: queue.after(action))
+      record(action, .ok, on: node)
+      policyChanges += 1
+    } catch {
+      record(action, .info, on: node)
+    }
+  }
+
+  @discardableResult
+  private mutating func send(
+    _ action: OperatorAction, _ command: SessionCommand, on chosen: NodeID? = nil
+  ) async throws -> ChurnOperation.Stage {
+    let node = chosen ?? anyNode()
+    record(action, .invoke, on: node)
+    var (stage, removed): (ChurnOperation.Stage, Int?) = (.ok, nil)
+    switch try await pool.perform(command, on: node, within: plan.deadlines.operation) {
+    case .counted(let count, _): removed = count
+    case .failed: stage = .fail
+    case .indefinite: stage = .info
+    default: break
+    }
+    record(action, stage, removed: removed, on: node)
+    return stage
+  }
+
+  private mutating func anyNode() -> NodeID { plan.nodes[draws.index(of: plan.nodes.count)] }
+
+  private mutating func record(
+    _ action: OperatorAction, _ stage: ChurnOperation.Stage, removed: Int? = nil, on node: NodeID
+  ) {
+    pool.observe(
+      .broker(
+        BrokerEvent(action, number: actions, stage: stage, removed: removed, on: node, of: queue.id)
+      ))
+    if stage != .invoke { actions += 1 }
+  }
+}

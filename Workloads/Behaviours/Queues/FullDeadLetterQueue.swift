@@ -1,0 +1,20 @@
+import Harness
+import Operations
+
+extension Behaviour {
+  /// The quorum queue must keep the rejected dead letters and send them again, in any order.
+  static let fullDeadLetterQueue = Behaviour(
+    "full-dead-letter-queue",
+    "a quorum queue dead-letters at least once, to a queue that at first is full at # "
+      + "messages", values: .count(1...3, atMost: 1_000_000), sign: .deadLetters,
+    traits: [.deadLetterQueue], needs: .discards
+  ) { count, combination in
+    Behaviour.atLeastOnceDeadLetters.apply(1, to: &combination)
+    combination.deadLetterJoinDelay = .seconds(8)
+    combination.deadLetterQueueEdits.append { queue in
+      guard queue.kind == .quorum else { return }
+      queue.options.arguments["x-max-length"] = .integer(count)
+      queue.options.arguments["x-overflow"] = .string("reject-publish")
+    }
+  }
+}
