@@ -56,7 +56,11 @@ package enum ScenarioFile {
     of scenario: Scenario, available: [QueueKind], optIn: [QueueKind]
   ) -> [QueueKind] {
     // A system without streams refuses a scenario that asks for them.
-    let available = available.filter { !$0.isOnRequest } + (scenario.namesStreams ? [.stream] : [])
+    var available = available.filter { !$0.isOnRequest } + (scenario.namesStreams ? [.stream] : [])
+    // The scenario `generated` spends its queues on the replicated types.
+    if scenario.isFromLibrary, scenario.drawnFaults > 0, available.count > 1 {
+      available.removeAll { $0 == .plain }
+    }
     if !scenario.groups.isEmpty {
       let kinds = scenario.groupKinds(among: available)
       return kinds.isEmpty ? available : kinds

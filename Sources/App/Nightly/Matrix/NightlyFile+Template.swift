@@ -1,7 +1,7 @@
 extension NightlyFile {
   /// What `stoat nightly --init` prints.
   package static let template = """
-    # Compares mirrored with quorum queues under kills and partitions.
+    # Compares mirrored with quorum queues under faults, with fixed and with generated clients.
     # Check this file: stoat nightly FILE --dry-run
     # Run it:          stoat nightly FILE --store DIR
     # Paths are relative to this file.
@@ -9,15 +9,15 @@ extension NightlyFile {
     # Start no new runs, and wait for no host, after this duration (default: no limit).
     budget: 2h
 
-    # The number of fresh seeds per cell, or fixed seeds such as 1..3 or [1, 5].
+    # The number of fresh seeds, which all cells share, or fixed seeds such as 1..3 or [1, 5].
     # Default: as many as fit into the budget, or 1 if there is no budget.
-    seeds: 2
+    seeds: 1
 
     # The number of clusters that run side by side (default: 1).
     jobs: 1
 
-    # Options of stoat compare that all cells share, without their dashes. Each run has classic,
-    # mirrored and quorum queues; RabbitMQ 4 has no mirrored ones.
+    # Options of stoat compare that all cells share, without their dashes. By default a run has
+    # each queue type that its scenario is written for; RabbitMQ 4 has no mirrored queues.
     options:
       no-control: false                  # true skips each run's control without faults
       # hosts: hosts.yaml                # start the nodes over SSH; see stoat doctor --init-hosts
@@ -29,12 +29,17 @@ extension NightlyFile {
       # Names from stoat scenarios, YAML files, or all (which does not include replication).
       # split-brain compares the queue types. replication is a suite that aims at the rules of Raft
       # and of mirroring; it needs RabbitMQ 3.13 or later to prove which of them it exercised.
-      scenario: [split-brain, replication]
+      # generated draws its faults, and the behaviours of each queue, from the seed.
+      scenario: [split-brain, replication, generated]
+      # The suite runs twice: with its own clients (null), and with generated ones on 8 queues.
+      workload: [null, generated]
+      # exclude and include work as in GitHub Actions.
+      exclude: [{scenario: [split-brain, generated], workload: generated}]
+      include: [{workload: generated, queues: 8}]
       # rabbitmq: [3.13.7, 4.3.6]        # from stoat rabbitmq list (default: the system's)
       # resend: [true, false]            # flags take true or false
       # set: {prefetch: [1, 100]}        # workload parameters
       # net-tick: [null, 20s]            # null leaves an option out
-      # include: [{scenario: kill-all}]  # include and exclude work as in GitHub Actions
 
     # A search with stoat explore before the matrix. Its corpus stays in the store.
     # explore: {budget: 2h, options: {queue-types: quorum}}
