@@ -3,21 +3,27 @@
 
 Each mutant acts in one queue, and the first queue is the control. A mutant is caught if it changed
 a result, its queue is invalid, and the control is valid. Later runs leave it out.
+With --night, the mutants share the queues of the default night instead, and a catch must repeat with
+the mutant alone; evidence.py has the rules.
 Exit codes: 0 if enough mutants were caught, otherwise 1.
 """
 
 import argparse
 import itertools
 import json
+import math
 import os
-import shutil
 import subprocess
 import sys
 import tempfile
 import time
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
+sys.dont_write_bytecode = True  # No __pycache__ in a checkout.
+
+from broker import HERE, MutatedBroker
+from night_hunt import hunt_night
+
 VERSIONS = {"quorum": "4.2.5", "mirrored": "3.13.7"}
 # The unmodified release can fail in this way.
 KNOWN_BUG = "outdated-ack, state-machine-safety"
@@ -27,27 +33,6 @@ SUITE = [
     "failovers", "deposed-leader", "changed-members", "unsynced-majority", "snapshot-unacked", "no-local-replica",
     "split-vote",
 ]
-
-
-class MutatedBroker:
-    """A copy of an installed RabbitMQ, in which the mutants of a file can be switched on by queue."""
-
-    def __init__(self, version, source, directory):
-        installed = Path(os.environ.get("XDG_CACHE_HOME", Path.home() / ".cache"), "stoat", f"rabbitmq-{version}")
-        self.home = directory / "home"
-        shutil.copytree(installed / "home", self.home)
-        (directory / "erlang").symlink_to(installed / "erlang")
-        plant = [directory / "erlang/bin/escript", HERE / "plant.erl", self.home / "plugins", HERE / "mutant.erl"]
-        self.mutants = subprocess.check_output([*plant, source], text=True).split()
-        (self.files,) = self.home.glob("plugins/ra-*/ebin")
-
-    def assign(self, mutants_by_queue):
-        terms = [f'{{"{queue}", {mutant}}}.\n' for queue, mutant in mutants_by_queue.items()]
-        (self.files / "assignments").write_text("".join(terms))
-        (self.files / "hits").write_text("")
-
-    def hits(self):
-        return (self.files / "hits").read_text().split()
 
 
 def failure(queue):
@@ -136,30 +121,50 @@ def hunt_mirrored(options, broker, mutants):
     return survivors
 
 
-def main():
+def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("stoat", type=os.path.abspath)
     parser.add_argument("type", choices=VERSIONS)
     parser.add_argument("--file", help="other mutants, in the format of plant.erl")
-    parser.add_argument("--mutant", nargs="+", help="only these mutants")
-    parser.add_argument("--scenario", nargs="+", help="other scenarios than the replication suite")
-    parser.add_argument("--explore", action="store_true", help="let stoat explore draw the scenarios")
+    parser.add_argument("--mutant", nargs="*", help="only these mutants; without names, only the placebos")
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument("--scenario", nargs="+", help="other scenarios than the replication suite")
+    mode.add_argument("--explore", action="store_true", help="let stoat explore draw the scenarios")
+    mode.add_argument("--night", action="store_true", help="run the cells of stoat nightly --init")
     parser.add_argument("--option", action="append", default=[], help="a plan option, as in --option=--rate=12")
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--budget", type=float, default=3600, help="start no run after so many seconds")
+    parser.add_argument("--budget", type=float, help="start no run after so many seconds (3600; none with --night)")
     parser.add_argument("--percent", type=int, default=100, help="the share that must be caught")
-    parser.add_argument("--runs", type=Path, help="keep the runs in this directory")
+    parser.add_argument("--runs", type=Path, help="keep the runs in this directory; --night also resumes from it")
+    night = parser.add_argument_group("with --night")
+    night.add_argument("--cell", nargs="+", default=[], help="only these cells, as in: generated 'failovers*'")
+    night.add_argument("--placebos", type=int, default=0, help="add so many mutants that change nothing")
+    night.add_argument("--repeats", type=int, default=5, help="the most repeats of a cell, besides 3 for controls")
     options = parser.parse_args()
+    if options.night and (options.type != "quorum" or options.option):
+        parser.error("--night runs the default night's quorum queues, and takes no --option")
+    if not options.night and (options.cell or options.placebos):
+        parser.error("--cell and --placebos need --night")
+    if options.mutant == [] and not options.placebos:
+        parser.error("--mutant needs names, or --placebos")
+    if options.budget is None:
+        options.budget = math.inf if options.night else 3600
+    options.file = Path(options.file or HERE / f"{options.type}_mutants.erl")
+    return options
+
+
+def main():
+    options = parse_options()
     sys.stdout.reconfigure(line_buffering=True)
     with tempfile.TemporaryDirectory(prefix="mutants-") as scratch:
         options.runs = options.runs or Path(scratch, "runs")
         options.runs.mkdir(parents=True, exist_ok=True)
-        source = options.file or HERE / f"{options.type}_mutants.erl"
-        broker = MutatedBroker(VERSIONS[options.type], source, Path(scratch))
-        mutants = options.mutant or broker.mutants
+        broker = MutatedBroker(VERSIONS[options.type], options.file, Path(scratch), options.placebos)
+        mutants = broker.mutants if options.mutant is None else options.mutant
         if unknown := set(mutants) - set(broker.mutants):
-            parser.error(f"unknown mutants: {', '.join(sorted(unknown))}")
-        hunt = hunt_quorum if options.type == "quorum" else hunt_mirrored
+            print(f"hunt.py: unknown mutants: {', '.join(sorted(unknown))}", file=sys.stderr)
+            return 2
+        hunt = hunt_night if options.night else hunt_quorum if options.type == "quorum" else hunt_mirrored
         survivors = hunt(options, broker, list(mutants))
     caught = len(mutants) - len(survivors)
     is_enough = caught * 100 >= options.percent * len(mutants)
