@@ -403,7 +403,7 @@ let targets: [Target] = [
     ], optimized: false),
   module(
     .pure, "Sources/App/Generation",
-    ["Environment", "Operations", "Features", "Harness", "Scenarios", "Capabilities"]),
+    ["Environment", "Operations", "Features", "Harness", "Scenarios", "Workloads", "Capabilities"]),
   module(
     .shell, "Sources/App/Exploration",
     [
@@ -429,7 +429,7 @@ let targets: [Target] = [
       "RemoteHosts", "Systems", "Store", "Judging", "Report", "Capabilities", "Program",
       "Installation",
       "Planning", "RunFiles", "Healing", "Execution", "Evidence", "Requests", "Series",
-      "Exploration", "Rehearsal", nioCore, nioHTTP1, nioPosix,
+      "Workloads", "Exploration", "Rehearsal", nioCore, nioHTTP1, nioPosix,
     ], exclude: ["Assets"], optimized: false),
   module(
     .shell, "Sources/App/Benchmarks",
