@@ -97,9 +97,9 @@ struct FigureTable {
     return lines
   }
 
-  /// The figures that the catalogue does not know.
+  /// The figures that the catalogue does not know, except the counts of behaviours.
   var otherMeasures: [MeasureKey] {
-    keys.filter { MeasureCatalogue.measure($0) == nil }
+    keys.filter { MeasureCatalogue.measure($0) == nil && $0.behaviourName == nil }
   }
 
   /// The guarantees that are required or were judged for any queue.

@@ -9,10 +9,13 @@ extension Violation {
     finding.guarantee == .cleanLogs && !isRequired ? "all nodes" : run.label(of: queue)
   }
 
-  /// The settings of the queue's group; nil without groups, and for what concerns all nodes.
-  func groupSentence(in run: RunResult) -> String? {
-    if finding.guarantee == .cleanLogs || finding.guarantee == .clusterRecovers { return nil }
-    return run.groupSettings(of: queue.description).map { "In \($0)" }
+  /// The behaviours or else the settings of the queue's group, the longest wording first. Empty
+  /// without either, and for what concerns all nodes.
+  func groupWordings(in run: RunResult) -> [String] {
+    if finding.guarantee == .cleanLogs || finding.guarantee == .clusterRecovers { return [] }
+    let behaviours = run.behaviourWordings(of: queue)
+    guard behaviours.isEmpty else { return behaviours }
+    return run.groupSettings(of: queue.description).map { ["In \($0)"] } ?? []
   }
 
   /// What it means, in plain words.
@@ -101,6 +104,21 @@ extension RunResult {
       }
     }
     return open.filter(\.isRequired) + open.filter { !$0.isRequired }
+  }
+
+  /// The open findings for a report. Generated queues have many, so those that are not required
+  /// become one for each guarantee and result.
+  var condensedOpenFindings: [OpenFinding] {
+    let open = openFindings
+    guard hasBehaviours else { return open }
+    let others = open.filter { !$0.isRequired }.grouped { [$0.guarantee.rawValue, $0.words] }
+    return open.filter(\.isRequired)
+      + others.map { alike in
+        var merged = alike[0]
+        let count = alike.flatMap(\.queues).count
+        if count > 1 { merged.queues = ["\(count) queues, such as \(merged.queues[0])"] }
+        return merged
+      }
   }
 
   /// What keeps a run from being valid, one line each.

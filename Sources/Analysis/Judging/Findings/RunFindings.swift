@@ -52,7 +52,7 @@ package struct RunFindings: Hashable, Sendable {
     }
     doubt =
       result.hostFailure.map(RunDoubt.incomplete) ?? excuses.brokenCluster
-      ?? RunDoubt(about: run, isExcused: excuses.accepts)
+      ?? RunDoubt(about: run) { excuses.accepts($0, $1, of: $2) || run.isInFailedGroup($2) }
     if purpose == .search, !isSpoiled { crashes = RunFinding.unexplainedCrashes(in: run) }
     if let control = result.control, purpose != .search {
       add(control, expecting: excuses.controlVerdict)
@@ -90,7 +90,8 @@ package struct RunFindings: Hashable, Sendable {
       violations.append(violation)
     }
     guard doubt == nil, verdict != control.verdict else { return }
-    doubt = RunDoubt(about: control) { _, _, _ in false }.map(RunDoubt.control)
+    doubt = RunDoubt(about: control) { _, _, queue in control.isInFailedGroup(queue) }.map(
+      RunDoubt.control)
   }
 
   private mutating func add(_ finding: RunFinding) {

@@ -216,6 +216,7 @@ package struct EnvironmentSetting: Hashable, Sendable {
         settings[1],
       ]
     }
+    settings += behaviours(of: plan)
     if !plan.groups.isEmpty {
       settings[0].value = Readable.counted(plan.groups.count, "queue group")
       return settings + groups(of: plan) + ConfigurationFacts.settings(of: plan)

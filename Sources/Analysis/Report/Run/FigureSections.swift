@@ -1,3 +1,4 @@
+import Environment
 import Harness
 import Judging
 import Operations
@@ -53,12 +54,23 @@ struct FigureSections {
 
   /// Why figures are missing where a checker said so.
   private var absences: [String] {
-    run.queues.flatMap { queue in
-      queue.measures.compactMap { measure in
+    let all = run.queues.flatMap { queue in
+      queue.measures.compactMap { measure -> (key: MeasureKey, queue: String, reason: String)? in
         guard case .absent(let reason) = measure.value, !reason.isEmpty else { return nil }
-        let label = MeasureCatalogue.measure(measure.key)?.label ?? measure.key.description
-        return "No \(label) of \(run.label(of: queue)): \(reason)."
+        return (measure.key, run.label(of: queue), reason)
       }
+    }
+    func label(_ key: MeasureKey) -> String {
+      MeasureCatalogue.measure(key)?.label ?? key.description
+    }
+    guard run.hasBehaviours else {
+      return all.map { "No \(label($0.key)) of \($0.queue): \($0.reason)." }
+    }
+    // Many generated queues lack a figure for the same reason.
+    return all.grouped { [label($0.key.ofWholeQueue), $0.reason] }.map { alike in
+      let queues = alike.map(\.queue).uniqued()
+      let subject = queues.count == 1 ? queues[0] : "\(queues.count) queues"
+      return "No \(label(alike[0].key.ofWholeQueue)) of \(subject): \(alike[0].reason)."
     }
   }
 
@@ -104,7 +116,11 @@ struct FigureSections {
         else { return nil }
         return "\(run.label(of: queue)) \(finding.exerciseWords)"
       }
-      return parts.isEmpty ? nil : "\(guarantee.rawValue): \(parts.joined(separator: "; "))"
+      if parts.isEmpty { return nil }
+      let shown = run.hasBehaviours ? Array(parts.prefix(2)) : parts
+      let rest = parts.count - shown.count
+      let more = rest > 0 ? ["and " + Readable.counted(rest, "more queue")] : []
+      return "\(guarantee.rawValue): \((shown + more).joined(separator: "; "))"
     }
   }
 

@@ -94,6 +94,7 @@ package struct RunReport {
         [.drawing(OperationTimeline(run: run, traces: traces).markup)]),
       .section("Message outcomes", id: "ledger", showsQueues ? [.page(figures.ledger)] : []),
       .section("Violations", id: "violations", violations.blocks),
+      .section("Behaviours", id: "behaviours", BehaviourSection(run).blocks),
       RuleCoverage(of: [run]).section(),
       .section("Broker crashes", id: "crashes", events.crashes),
       .section("Not tested or unknown", id: "open", openFindings),
@@ -213,7 +214,7 @@ package struct RunReport {
   // MARK: What limits the result
 
   private var openFindings: [Block] {
-    let open = run.openFindings
+    let open = run.condensedOpenFindings
     let rows = open.map { finding -> [RichText] in
       [
         .text(finding.guarantee.rawValue + (finding.isRequired ? "*" : "")),

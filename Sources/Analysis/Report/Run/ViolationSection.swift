@@ -51,7 +51,7 @@ struct ViolationSection {
     let title = "\(violation.subject(in: run)): \(finding.guarantee.rawValue)"
     let content: [Block] = [
       .paragraph(.text(violation.sentence).toned(violation.isRequired ? .bad : .doubtful)),
-      .note(.text(violation.groupSentence(in: run) ?? "")),
+      .note(.text(violation.groupWordings(in: run).first ?? "")),
       .page(page, otherwise: [.list(texts: first)]),
     ]
     return .section(title + (violation.isRequired ? "" : " (not required)"), id: anchor, content)

@@ -32,7 +32,21 @@ package struct RunSummary {
       own ?? (isUnmet ? "the run did not meet its expectation: " : "the run failed: ")
       + finding.detail
     let text = control == nil ? clause : "in the control run without faults, " + clause
-    return Readable.sentence(Readable.printable(text)) + "."
+    let names = behaviours(behind: finding.signature, in: control ?? result.run)
+    let suffix = names.isEmpty ? "" : " (behaviours: \(names.joined(separator: ", ")))"
+    return Readable.sentence(Readable.printable(text + suffix)) + "."
+  }
+
+  /// The names of the behaviours of the first queue that has a finding.
+  private static func behaviours(behind signature: FindingSignature, in run: RunResult) -> [String]
+  {
+    guard let guarantee = run.guarantees.first(where: { $0.rawValue == signature.guarantee }),
+      guarantee != .cleanLogs, guarantee != .clusterRecovers
+    else { return [] }
+    let queue = run.queues.first {
+      $0.kind == signature.queueType && $0.decides(guarantee) && $0.violates(guarantee)
+    }
+    return queue.map { run.behaviours(affecting: $0).map(\.name) } ?? []
   }
 
   /// An empty cell above the labels, then the queue types.

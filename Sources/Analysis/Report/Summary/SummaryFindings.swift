@@ -52,11 +52,17 @@ struct SummaryFindings {
     for (index, violation) in violations.prefix(shown).enumerated() {
       lines += layout.paragraph(
         sentence(about: violation), tone: violation.isRequired ? .bad : .doubtful, rest: "    ")
-      if index < examples, violation.isRequired { lines += example(of: violation, layout) }
+      if index < examples, violation.isRequired {
+        lines += example(of: violation, layout)
+      } else if index == 0, namesBehaviours {
+        lines += groupLines(about: violation, layout)
+      }
     }
     lines += logLines(layout) + unknownLines(layout) + controlLines(layout)
     lines += excusedLosses.flatMap { layout.paragraph($0) }
-    if let limits = run.linearizabilityLimits { lines += layout.paragraph(limits, tone: .faint) }
+    if let limits = run.linearizabilityLimits, !namesBehaviours {
+      lines += layout.paragraph(limits, tone: .faint)
+    }
     if let warning {
       let wordings = ["Warning: \(Self.ended(warning))", "There is a warning; see --verbose."]
       lines += layout.paragraph(oneOf: wordings, limit: 4, tone: .doubtful)
@@ -66,6 +72,9 @@ struct SummaryFindings {
     }
     return lines + omissionLines(layout, hidden: violations.count - shown)
   }
+
+  /// The behaviours behind the first failure take precedence over all other details.
+  var namesBehaviours: Bool { run.hasBehaviours && violations.first?.isRequired == true }
 
   private static func ended(_ text: String) -> String { text.hasSuffix(".") ? text : text + "." }
 
@@ -108,22 +117,29 @@ struct SummaryFindings {
   private func example(of violation: Violation, _ layout: SummaryLayout) -> [String] {
     let timing = violation.timing(among: faults).map { " (\($0))" } ?? ""
     let first = violation.finding.witnesses.first.map { "First\(timing): \($0.text)" }
-    return [groupLine(about: violation), first].compactMap(\.self).flatMap {
-      layout.paragraph(oneOf: [Self.ended($0), ""], limit: 5, first: "  ", rest: "    ")
-    }
+    return groupLines(about: violation, layout) + detail(oneOf: first.map { [$0] } ?? [], layout)
+  }
+
+  private func detail(oneOf wordings: [String], limit: Int = 5, _ layout: SummaryLayout) -> [String]
+  {
+    layout.paragraph(
+      oneOf: wordings.map(Self.ended) + [""], limit: limit, first: "  ", rest: "    ")
   }
 
   /// The group of the queue that the counterexample comes from, and how many others are affected.
-  private func groupLine(about violation: Violation) -> String? {
+  private func groupLines(about violation: Violation, _ layout: SummaryLayout) -> [String] {
     let finding = violation.finding
     let affected = run.queues(of: violation.kind).filter {
       $0.finding(finding.guarantee)?.judgement == .violated
     }
-    guard let queue = affected.first(where: { $0.description.id == finding.queue }),
-      let sentence = Violation(queue: queue, finding: finding).groupSentence(in: run)
-    else { return nil }
-    let count = Set(affected.map { GroupPlan.id(inQueueName: $0.description.name) }).count
-    return count > 1 ? "In \(count) groups. \(sentence)" : sentence
+    guard let queue = affected.first(where: { $0.description.id == finding.queue }) else {
+      return []
+    }
+    let count = Set(affected.map(\.groupID)).count
+    let wordings = Violation(queue: queue, finding: finding).groupWordings(in: run).map {
+      count > 1 ? "In \(count) groups. \($0)" : $0
+    }
+    return detail(oneOf: wordings, limit: run.hasBehaviours ? 8 : 5, layout)
   }
 
   private func logLines(_ layout: SummaryLayout) -> [String] {

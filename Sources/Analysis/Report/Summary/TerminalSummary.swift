@@ -85,7 +85,11 @@ package struct TerminalSummary {
     let overload = MachineOverload.warning(about: [run]).map {
       layout.paragraph($0, tone: .doubtful)
     }
-    let rules = RuleCoverage(of: [run]).sentences.flatMap { layout.paragraph($0, tone: .plain) }
+    let tally = findings.namesBehaviours ? nil : BehaviourSection(run).summary
+    let behaviours = tally.map { [$0 + " --verbose lists them."] } ?? []
+    let rules = (RuleCoverage(of: [run]).sentences + behaviours).flatMap {
+      layout.paragraph($0, tone: .plain)
+    }
     let all: [[String]] = [
       opening, layout.lines(of: summary.table) + (overload ?? []) + rules,
       findings.lines(layout, shown: shown, examples: examples),

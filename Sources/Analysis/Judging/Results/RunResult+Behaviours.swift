@@ -1,0 +1,104 @@
+import Environment
+package import Harness
+import Operations
+
+/// One behaviour of a generated queue, and how often the history shows it.
+package struct BehaviourCount: Hashable, Sendable {
+  package var name: String
+  /// What it does, as a clause.
+  package var words: String
+  package var occurrences: Int
+}
+
+extension MeasureKey {
+  /// The behaviour whose occurrences this key counts; nil for any other key.
+  package var behaviourName: String? {
+    guard case .other(let text) = self else { return nil }
+    return text.removingBytePrefix(MeasureKey.occurrences(ofBehaviour: "").description)
+  }
+}
+
+extension EnvironmentSetting {
+  private static let unsupported = "behaviours that the system lacks"
+
+  /// One for each group with behaviours. Reports depend on results.json alone, so it has their
+  /// words, as `name: words; name: words`.
+  static func behaviours(of plan: TestPlan) -> [EnvironmentSetting] {
+    plan.allGroups.compactMap { group in
+      let entries = plan.behaviours(of: group).map { "\($0.name): \($0.words)" }
+      if entries.isEmpty { return nil }
+      return EnvironmentSetting(name(ofBehavioursIn: group.id), entries.joined(separator: "; "))
+    }
+  }
+
+  fileprivate static func name(ofBehavioursIn group: Int) -> String {
+    "behaviours of group \(group)"
+  }
+
+  package static func unsupportedBehaviours(_ names: [String]) -> EnvironmentSetting {
+    EnvironmentSetting(unsupported, names.joined(separator: ", "))
+  }
+
+  fileprivate var unsupportedBehaviours: [String] {
+    name == Self.unsupported ? value.split(separator: ", ").map(String.init) : []
+  }
+}
+
+extension QueueResult {
+  package var hasBehaviours: Bool { measures.contains { $0.key.behaviourName != nil } }
+
+  package var groupID: Int { GroupPlan.id(inQueueName: description.name) }
+
+  fileprivate func sharesClients(with other: QueueResult) -> Bool {
+    kind == other.kind && groupID == other.groupID
+  }
+}
+
+extension RunResult {
+  package var hasBehaviours: Bool { queues.contains(where: \.hasBehaviours) }
+
+  /// The names of the behaviours that were left out of the draws, because the system lacks them.
+  package var unsupportedBehaviours: [String] { environment.flatMap(\.unsupportedBehaviours) }
+
+  /// The behaviours of a queue. A dead-letter queue has none.
+  package func behaviours(of queue: QueueResult) -> [BehaviourCount] {
+    let entries = setting(EnvironmentSetting.name(ofBehavioursIn: queue.groupID)) ?? ""
+    let planned = entries.split(separator: "; ").map(String.init)
+    return queue.measures.compactMap { measure in
+      guard let name = measure.key.behaviourName else { return nil }
+      let words = planned.compactMap { $0.removingBytePrefix(name + ": ") }.first ?? name
+      return BehaviourCount(
+        name: name, words: Readable.printable(words), occurrences: queue.count(measure.key) ?? 0)
+    }
+  }
+
+  /// The behaviours of a queue, or of the source of a dead-letter queue.
+  package func behaviours(affecting queue: QueueResult) -> [BehaviourCount] {
+    let source = ([queue] + queues).first { $0.hasBehaviours && $0.sharesClients(with: queue) }
+    return source.map(behaviours(of:)) ?? []
+  }
+
+  /// Whether a generated queue, or another of its type and group, has failed. What it leaves
+  /// undecided then follows from that failure, and casts no doubt on the other groups.
+  func isInFailedGroup(_ queue: QueueResult) -> Bool {
+    let group = queues.filter(queue.sharesClients)
+    return group.contains(where: \.hasBehaviours) && group.contains { $0.verdict == .invalid }
+  }
+}
+
+extension TestPlan {
+  /// The behaviours of a group's queues.
+  package func behaviours(of group: GroupPlan) -> [QueueUsage.Entry] {
+    queues[group.queues].lazy.compactMap(\.usage).first?.behaviours ?? []
+  }
+
+  /// For each group with behaviours, a sentence that names them in words.
+  package var behaviourSentences: [String] {
+    allGroups.compactMap { group in
+      let words = behaviours(of: group).map(\.words)
+      if words.isEmpty { return nil }
+      let title = groups.isEmpty ? "Behaviours" : "Behaviours of group \(group.id)"
+      return Readable.printable("\(title): \(words.joined(separator: "; ")).")
+    }
+  }
+}
