@@ -12,6 +12,11 @@ extension PlanOptions {
     if !applications.isEmpty, kinds.contains(.stream) {
       throw CommandFailure.usage("--app cannot run on streams: remove stream from --queue-types")
     }
+    if !applications.isEmpty, drawsBehaviours {
+      throw CommandFailure.usage(
+        "--app cannot run with the workload generated, because an application has its own queues "
+          + "and clients: use another scenario")
+    }
     try checkApplications()
     try checkWorkload()
     try checkPartitionHandling()

@@ -79,6 +79,8 @@ package struct PlanOptions: Sendable {
   package internal(set) var testsInstallation = false
   /// The behaviours that the system lacks, by their parameters; they are left out of each draw.
   package var unsupportedBehaviours: [String] = []
+  /// Whether plans keep the workload `generated`. Such a plan only identifies the options.
+  var omitsDraws = false
   /// What precedes the queue type in the names of the queues.
   var queueNamePrefix = ""
 

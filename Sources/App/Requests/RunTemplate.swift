@@ -51,9 +51,12 @@ package struct RunTemplate: Sendable {
     var seeded = options
     seeded.seed = seed
     try seeded.checkFit()
-    return try RunRequest(
+    var request = try RunRequest(
       RunSpec(seeded, withControl: withControl, system: system), reproduce: reproduce,
       expect: expect, scenario: ScenarioExpectation(seeded, on: system))
+    let unsupported = options.unsupportedBehaviourNames
+    if !unsupported.isEmpty { request.settings.append(.unsupportedBehaviours(unsupported)) }
+    return request
   }
 
   /// The option that selects the run of an application among those of its command.

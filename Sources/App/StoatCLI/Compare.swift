@@ -1,12 +1,13 @@
 import ArgumentParser
-import Capabilities
-import Execution
-import Planning
-import Program
 import CanonicalJSON
+import Capabilities
 import Environment
+import Execution
 import Glibc
 import Harness
+import Judging
+import Planning
+import Program
 import Report
 import Requests
 import Scenarios
@@ -197,6 +198,7 @@ struct Plan: AsyncParsableCommand {
     }
     let resolved = control ? options.controlPlan() : options.plan()
     Terminal.notices.warn(ScheduleDoubts(resolved).sentences)
+    resolved.behaviourSentences.forEach(Terminal.complain)
     Terminal.say(resolved.canonicalText)
   }
 }

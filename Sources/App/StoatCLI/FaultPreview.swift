@@ -5,7 +5,7 @@ import Judging
 import Management
 import Planning
 
-/// What `--dry-run` prints about faults.
+/// What `--dry-run` prints about faults and behaviours.
 enum FaultPreview {
   static func show(_ plans: [TestPlan], on system: SystemSpec) async throws {
     var lines: [String] = []
@@ -20,6 +20,7 @@ enum FaultPreview {
         let means = system.disruption.map { "; uses " + $0.file.means(of: step.fault.kind) } ?? ""
         lines.append("  \(step.id)  \(time): \(step.fault.name)\(target)\(means)")
       }
+      lines += plan.behaviourSentences.map { "  " + $0 }
       if system.disruption != nil {
         lines.append("  A partition ends by itself after \(plan.partitionLease.written) (LEASE).")
       }

@@ -5,7 +5,41 @@ import Scenarios
 import Workloads
 
 extension PlanOptions {
-  var isGenerated: Bool { workload == GeneratedWorkload.self }
+  var isGenerated: Bool { workload == GeneratedWorkload.self && !omitsDraws }
+
+  /// Whether the run or one of its groups has behaviours, drawn or set.
+  package var hasBehaviours: Bool {
+    guard groups.isEmpty else { return groups.contains { $0.options.hasBehaviours } }
+    return isGenerated || workload == CombinedWorkload.self
+  }
+
+  /// The names of `unsupportedBehaviours`.
+  package var unsupportedBehaviourNames: [String] {
+    Behaviour.all.filter { unsupportedBehaviours.contains($0.parameter.name) }.map(\.name)
+  }
+
+  /// Keeps a behaviour out of every draw, unless the user has set it.
+  package mutating func exclude(behaviour name: String) {
+    for index in groups.indices { groups[index].options.exclude(behaviour: name) }
+    if groups.isEmpty, isGenerated, !parameters.contains(where: { $0.name == name }) {
+      set(WorkloadSettings.Entry(name, 0))
+    }
+  }
+
+  /// The parameters that all draws share: the user's, and 0 for each behaviour that would override
+  /// a traffic choice or cannot be combined with it.
+  private var fixedParameters: [WorkloadSettings.Entry] {
+    let prefetch = trafficParameters.prefetch ?? parameters.last { $0.name == "prefetch" }?.value
+    let implied = Behaviour.implied(by: traffic, prefetch: prefetch)
+    var excluded = Behaviour.all.filter { own in implied.contains { own.conflict(with: $0) != nil }
+    }
+    .map(\.parameter.name)
+    if prefetch != nil { excluded.append("unlimited-prefetch") }
+    if trafficParameters.size != nil { excluded.append("mixed-sizes-bytes") }
+    return parameters
+      + excluded.uniqued().filter { name in !parameters.contains { $0.name == name } }
+      .map { WorkloadSettings.Entry($0, 0) }
+  }
 
   /// Whether the run or one of its groups draws behaviours.
   package var drawsBehaviours: Bool {
@@ -32,7 +66,7 @@ extension PlanOptions {
       ScenarioLibrary.suite.firstIndex(of: scenario.name).map { ($0 + 1) * drawn.groups.count } ?? 0
     var sequences: [[WorkloadSettings.Entry]: CombinationDraws] = [:]
     for index in drawn.groups.indices where drawn.groups[index].options.isGenerated {
-      let fixed = drawn.groups[index].options.parameters
+      let fixed = drawn.groups[index].options.fixedParameters
       var draws = sequences[fixed] ?? CombinationDraws(seed: seed, fixed: fixed)
       if sequences[fixed] == nil { for _ in 0..<first { _ = draws.next() } }
       let entries = draws.next().filter {
@@ -64,6 +98,17 @@ extension PlanOptions {
   }
 }
 
+extension Behaviour {
+  /// The behaviours that traffic choices amount to, as far as they exclude others.
+  fileprivate static func implied(by traffic: Traffic, prefetch: Int64?) -> [Behaviour] {
+    let choices = [
+      ("auto-ack", traffic.acknowledgesAutomatically), ("resends", traffic.resendsUnconfirmed),
+      ("unlimited-prefetch", prefetch == 0),
+    ]
+    return all.filter { behaviour in choices.contains { $0.1 && $0.0 == behaviour.name } }
+  }
+}
+
 extension Traffic {
   /// With the delivery choices that a workload's behaviours make set to `isOn`.
   func setting(choicesOf workload: WorkloadPlan, to isOn: Bool) -> Traffic {
@@ -90,8 +135,10 @@ extension WorkloadProblem {
         settings: [], description: "streams have no behaviours; use another workload or queue type")
     }
     let behaviours = CombinedWorkload.behaviours(in: plan.workload.settings)
+    let prefetch = plan.workload.settings.entries.first { $0.name == "prefetch" }?.value
+    let implied = Behaviour.implied(by: plan.traffic, prefetch: prefetch).map { ($0, Int64(1)) }
     for (one, value) in behaviours {
-      for (other, otherValue) in behaviours {
+      for (other, otherValue) in behaviours + implied {
         guard let reason = one.conflict(with: other) else { continue }
         return WorkloadProblem(
           settings: [.init(one.parameter.name, value), .init(other.parameter.name, otherValue)],

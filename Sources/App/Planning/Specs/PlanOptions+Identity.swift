@@ -14,6 +14,9 @@ extension PlanOptions {
     seedless.claimsLiveness = false
     seedless.claimsTraces = false
     seedless.fewestConfirmed = 1
+    // What a seed draws changes with the list of behaviours.
+    seedless.omitsDraws = true
+    for index in groups.indices { seedless.groups[index].options.omitsDraws = true }
     var plan = seedless.plan()
     plan.generatorVersion = 2
     // A guarantee may be reworded.

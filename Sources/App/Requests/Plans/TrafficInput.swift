@@ -38,8 +38,24 @@ package struct TrafficInput: Equatable, Sendable {
       throw CommandFailure.usage(
         "--\(conflict.key.rawValue) conflicts with --set \(conflict.name); use only one of them")
     }
+    if options.hasBehaviours { try adapt(behavioursOf: &options) }
     options.dropTraffic(overriddenBy: settings)
     try options.apply(choice)
+  }
+
+  /// Behaviours add clients of their own, which a total number of clients would replace.
+  private func adapt(behavioursOf options: inout PlanOptions) throws {
+    let totals = [("producers", producers, "publishers"), ("consumers", consumers, "consumers")]
+    for (option, total, role) in totals where total != nil {
+      throw CommandFailure.usage(
+        "--\(option) does not apply to the workloads generated and combined, whose behaviours add "
+          + "clients; use --set \(role)-per-node=N")
+    }
+    let choices = [
+      ("resends", resend), ("auto-ack", autoAck), ("transient-messages", transient),
+      ("failover", failover),
+    ]
+    for (name, isOn) in choices where isOn == false { options.exclude(behaviour: name) }
   }
 
   private static func parse<Value>(

@@ -63,17 +63,10 @@ enum HelpTopic: String, CaseIterable {
           title: "Workloads", columns: ["Workload", "Clients"],
           rows: all.map { [$0.name, $0.summary] })
       ]
-        + all.map { workload in
-          let shared =
-            workload == QueueWorkload.self
-            ? [] : workload.parameters.filter(QueueWorkload.parameters.contains)
-          let names = shared.map { Self.assignment(of: $0).prefix { $0 != "=" } }.joined(
-            separator: ", ")
-          return Table(
-            title: "Parameters of \(workload.name)", columns: ["Default", "Meaning"],
-            rows: workload.parameters.filter { !shared.contains($0) }.map {
-              [Self.assignment(of: $0), $0.help]
-            } + (shared.isEmpty ? [] : [["as in queue", names]]))
+        + all.filter { $0 != CombinedWorkload.self }.flatMap { workload -> [Table] in
+          if workload == GeneratedWorkload.self { return Self.behaviourTables }
+          let own = workload.parameters
+          return [Self.table(of: own, in: workload.name, isFirst: workload == QueueWorkload.self)]
         }
     case .concerns:
       let rows = ConcernRule.all.map { rule in
@@ -86,6 +79,39 @@ enum HelpTopic: String, CaseIterable {
       return [Table(title: "Migration concerns", columns: columns, rows: rows)]
     case .exitCodes: return [Self.commonExitCodes, Self.exitCodesByCommand]
     }
+  }
+
+  /// Only the first table explains the parameters of the workload `queue`.
+  private static func table(of parameters: [WorkloadParameter], in name: String, isFirst: Bool)
+    -> Table
+  {
+    let shared = isFirst ? [] : parameters.filter(QueueWorkload.parameters.contains)
+    let names = shared.map { assignment(of: $0).prefix { $0 != "=" } }.joined(separator: ", ")
+    return Table(
+      title: "Parameters of \(name)", columns: ["Default", "Meaning"],
+      rows: parameters.filter { !shared.contains($0) }.map { [assignment(of: $0), $0.help] }
+        + (shared.isEmpty ? [] : [["as in queue", names]]))
+  }
+
+  private static var behaviourTables: [Table] {
+    let all = Behaviour.all
+    let base = CombinedWorkload.parameters.filter { !all.map(\.parameter).contains($0) }
+    let conflicts = all.flatMap { behaviour in
+      behaviour.exclusions.map { exclusion in
+        let others = all.filter { $0.name != behaviour.name && $0.traits.contains(exclusion.trait) }
+        return [behaviour.name, others.map(\.name).joined(separator: ", "), exclusion.reason]
+      }
+    }
+    return [
+      table(of: base, in: "generated and combined", isFirst: false),
+      Table(
+        title: "Behaviours (--set NAME=0 excludes one from the draws)",
+        columns: ["Behaviour", "Meaning"], rows: all.map { [$0.name, $0.parameter.help] }),
+      Table(
+        title: "Behaviours that are never combined",
+        columns: ["Behaviour", "Never with", "Reason"],
+        rows: conflicts),
+    ]
   }
 
   private static func describe(_ aim: FaultAim) -> String {
