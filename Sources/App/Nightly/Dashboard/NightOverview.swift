@@ -20,7 +20,7 @@ struct NightOverview {
     let gaps = (hasTasks ? summary.gaps : []).map { DashboardPage.paragraph($0, style: "doubtful") }
     let counts = Markup(joining: gaps) + counts
     let filter = DashboardPage.filter(statuses: Self.statuses)
-    let rules = summary.comparison.ruleSections.markup()
+    let rules = summary.comparison.coverageSections.markup()
     let rest =
       cards.count > Self.maxUnfilteredCards
       ? [filter, findings, rules, counts] : [findings, rules, counts, filter]
@@ -36,6 +36,7 @@ struct NightOverview {
     let elapsed = Readable.duration(night.status.elapsed)
     var facts: [String] = ["Stoat nightly", "started \(started)"]
     if !isRunning { facts.append("took \(elapsed)") }
+    if let seeds = night.seedsText { facts.append(seeds) }
     if let shard = night.status.shard { facts.append("shard " + shard.description) }
     let eyebrow = Markup(facts.joined(separator: " · "))
     let title: String = "Night " + night.plan.id.description

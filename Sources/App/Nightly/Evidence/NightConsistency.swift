@@ -159,6 +159,9 @@ struct NightConsistency {
     if let rules = Self.exercisedRules(in: stored), rules != Self.exercisedRules(in: computed) {
       keys.append("replication")
     }
+    if let drawn = Self.drawnBehaviours(in: stored), drawn != Self.drawnBehaviours(in: computed) {
+      keys.append("behaviours")
+    }
     if keys.isEmpty {
       add(.passed, "\(name): the result, cells, runs and findings follow from the records")
     } else {
@@ -175,6 +178,19 @@ struct NightConsistency {
     return versions.map { version in
       guard case .array(let rules)? = version["rules"]?["items"] else { return [version] }
       return [version["system"], version["left_out"]] + rules.filter { $0["queues"] != .integer(0) }
+    }
+  }
+
+  /// By version, and sorted. Those that were not drawn are left out, for the same reason.
+  private static func drawnBehaviours(in summary: JSONValue) -> [[String]]? {
+    guard let behaviours = summary["behaviours"] else { return nil }
+    guard case .array(let versions) = behaviours else { return [[behaviours.text()]] }
+    return versions.map { version in
+      guard case .array(let items)? = version["items"] else { return [version.text()] }
+      let drawn = items.filter {
+        $0["status"] != .string(BehaviourCoverage.Status.notDrawn.rawValue)
+      }
+      return (drawn + [version["system"] ?? .null]).map { $0.text() }.sorted()
     }
   }
 

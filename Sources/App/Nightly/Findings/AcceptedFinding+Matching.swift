@@ -3,11 +3,11 @@ import Judging
 import Operations
 
 extension AcceptedFinding {
-  /// Whether every field that is set matches; cause and date play no part. Nothing matches a
-  /// finding of the control run.
+  /// Whether every field that is set matches; cause and date play no part. Only an entry for known
+  /// bugs or for one ID matches a finding of the control run.
   func matches(_ tracked: TrackedFinding) -> Bool {
     let signature = tracked.signature
-    if signature.isControl { return false }
+    if signature.isControl, bug == nil, cause != .knownBug, finding == nil { return false }
     if let finding, !tracked.allIDs.contains(finding) { return false }
     if let queueType, queueType != signature.queueType { return false }
     if let guarantee, guarantee != signature.guarantee { return false }

@@ -24,16 +24,23 @@ extension RunOutcome {
     if findings.isEmpty { return self }
     let run = result.run
     let triaged = (try? FailingRun(result, in: directory).triaged) ?? DraftResult(result)
+    let control = result.control.flatMap { control -> DraftResult? in
+      guard findings.contains(where: \.signature.isControl) else { return nil }
+      let alone = CompareResult(run: control)
+      return (try? FailingRun(alone, in: directory + "/control").triaged) ?? DraftResult(alone)
+    }
     let isSelfContained = !run.isAttached && run.hosts.isEmpty && run.judgement.application == nil
     var explained = self
     explained.explanations = findings.map { finding in
       var explanation = FindingExplanation(
         signature: finding.signature, kind: .unexplained,
         sentence: RunSummary.sentence(about: finding, in: result))
-      if finding.signature.isControl { return explanation }
-      let cause = FindingCause(of: finding.signature, in: triaged)
+      let isControl = finding.signature.isControl
+      let cause = FindingCause(of: finding.signature, in: isControl ? control ?? triaged : triaged)
+      // RabbitMQ documents losses only under faults.
       explanation.kind =
-        cause.isDocumented ? .documented : cause.bugs.isEmpty ? .unexplained : .knownBug
+        cause.isDocumented && !isControl
+        ? .documented : cause.bugs.isEmpty ? .unexplained : .knownBug
       explanation.bugs = cause.bugs.map { "\($0.reference): \($0.title)" }
       explanation.bugNames = cause.bugs.map(\.scenario).uniqued()
       if explanation.kind == .unexplained {
@@ -42,9 +49,10 @@ extension RunOutcome {
             "It resembles \($0.reference), but the run has no evidence that this bug explains all "
               + "of it."
           }
-          ?? run.nearDocumentedLoss(finding.signature)
+          ?? (isControl ? nil : run.nearDocumentedLoss(finding.signature))
       }
-      if isSelfContained {
+      // `shrink` and `replay` take the run with faults.
+      if isSelfContained, !isControl {
         explanation.selector = cause.selector
         explanation.fixedVersion = Self.version(without: cause.bugs, for: run)
       }

@@ -33,7 +33,8 @@ extension RunOutcome {
       hosts: run.isAttached ? ["an attached cluster"] : run.hosts,
       faults: run.faultCourses.filter { $0.isProved && !$0.step.isUndo }.map(\.step.name),
       answers: answers, isSpoiled: isSpoiled, exercises: exercises,
-      omissions: RuleCoverage(of: [run]).omissions)
+      omissions: RuleCoverage(of: [run]).omissions, behaviours: BehaviourTally.all(in: run),
+      unsupportedBehaviours: run.unsupportedBehaviours)
   }
 }
 

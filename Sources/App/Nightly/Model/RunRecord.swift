@@ -74,6 +74,9 @@ package struct RunOutcome: Hashable, Sendable {
     /// The replication rules that it aimed at or reached, and the scenarios left out beside it.
     var exercises: [RuleExercise] = []
     var omissions: [String] = []
+    /// The behaviours that were drawn, and the names of those that the system lacks.
+    var behaviours: [BehaviourTally] = []
+    var unsupportedBehaviours: [String] = []
   }
 
   package var verdict: Verdict

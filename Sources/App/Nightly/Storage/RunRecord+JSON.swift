@@ -48,15 +48,23 @@ extension RunOutcome: JSONRecord {
   }
 
   static let scope = JSONCodec<Scope>.object { field in
-    _ = try field(
-      "version", { $0.exercises.isEmpty && $0.omissions.isEmpty ? 1 : 2 }, .integer(in: 1...2))
+    _ = try field("version", \.formatVersion, .integer(in: 1...3))
     return try Scope(
       hosts: field("hosts", \.hosts, .list(.string)),
       faults: field("faults", \.faults, .list(.string)),
       answers: field("answers", \.answers, .list(answers)),
       isSpoiled: field("spoiled", \.isSpoiled, .bool),
       exercises: field("replication_rules", \.exercises, RuleExercise.listCodec, omitting: []),
-      omissions: field("left_out", \.omissions, .list(.string), omitting: []))
+      omissions: field("left_out", \.omissions, .list(.string), omitting: []),
+      behaviours: field("behaviours", \.behaviours, .list(behaviour), omitting: []),
+      unsupportedBehaviours: field(
+        "unsupported_behaviours", \.unsupportedBehaviours, .list(.string), omitting: []))
+  }
+
+  private static let behaviour = JSONCodec<BehaviourTally>.object { field in
+    try BehaviourTally(
+      name: field("name", \.name, .string), queues: field("queues", \.queues, StoreFile.count),
+      occurrences: field("occurrences", \.occurrences, StoreFile.count))
   }
 
   private static let answers = JSONCodec<Scope.Answers>.object { field in
@@ -92,5 +100,13 @@ extension RunOutcome: JSONRecord {
     figures.outage = try field("outage_ns", \.outage, .optional(StoreFile.duration))
     figures.latency = try field("latency_ns", \.latency, .optional(StoreFile.duration))
     return figures
+  }
+}
+
+extension RunOutcome.Scope {
+  /// The lowest version that has all its members.
+  fileprivate var formatVersion: Int {
+    if !behaviours.isEmpty || !unsupportedBehaviours.isEmpty { return 3 }
+    return exercises.isEmpty && omissions.isEmpty ? 1 : 2
   }
 }

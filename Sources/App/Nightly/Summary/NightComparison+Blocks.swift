@@ -30,24 +30,26 @@ extension NightComparison {
     let overload =
       " The machine was overloaded in \(Readable.counted(overloadedRuns, "run")), so the outages "
       + "may be much too long."
+    let coverage =
+      coverages.map { ($0.system, $0.coverage.sentences.joined(separator: " ")) }
+      + behaviours.map { ($0.system, $0.text) }
     return [
       .paragraph(.strong(answer)), .page([.columns(tables)], otherwise: [.table(table)]),
       .text(scope + (overloadedRuns > 0 ? overload : "")),
     ]
-      + coverages.map {
-        .text(
-          (versions.count > 1 ? name(of: $0) + ": " : "")
-            + $0.coverage.sentences.joined(separator: " "))
+      + coverage.map { system, text in
+        .text((versions.count > 1 ? name(of: system) + ": " : "") + text)
       }
   }
 
-  /// A table of the replication rules for each version.
-  var ruleSections: [Block] {
-    coverages.map { $0.coverage.section(titled: "Replication rules on " + name(of: $0)) }
+  /// Tables of the replication rules and of the behaviours, for each version.
+  var coverageSections: [Block] {
+    coverages.map { $0.coverage.section(titled: "Replication rules on " + name(of: $0.system)) }
+      + behaviours.map { $0.section(titled: "Behaviours on " + name(of: $0.system)) }
   }
 
-  private func name(of coverage: Coverage) -> String {
-    entries.first { $0.system == coverage.system }?.systemName ?? coverage.system
+  private func name(of system: String) -> String {
+    entries.first { $0.system == system }?.systemName ?? system
   }
 
   /// Only versions on which both types were tested can be compared.

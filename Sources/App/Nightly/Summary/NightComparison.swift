@@ -36,6 +36,7 @@ package struct NightComparison: Hashable, Sendable {
   }
 
   private(set) var coverages: [Coverage] = []
+  private(set) var behaviours: [BehaviourCoverage] = []
   private(set) var entries: [Entry] = []
   /// Nil stands for the controller's own machine.
   private(set) var hosts: [String?] = []
@@ -57,6 +58,9 @@ package struct NightComparison: Hashable, Sendable {
       let coverage = RuleCoverage(own.flatMap(\.exercises), omissions: own.flatMap(\.omissions))
       return Coverage(system: same[0].system, coverage: coverage)
     }.filter { !$0.coverage.sentences.isEmpty }
+    behaviours = outcomes.grouped(by: \.system).compactMap { same in
+      BehaviourCoverage(system: same[0].system, scopes: same.compactMap(\.scope))
+    }
     overloadedRuns = outcomes.count(where: \.isOverloaded)
     let scopes = outcomes.compactMap(\.scope)
     hosts = scopes.flatMap { $0.hosts.isEmpty ? [nil] : $0.hosts.map(Optional.some) }.uniqued()

@@ -28,6 +28,7 @@ private enum SummaryDocument {
       "unused_acceptances": .array(summary.unusedAcceptances.map { .string($0.reason) }),
       "comparison": ["version": 1, "items": .array(summary.comparison.entries.map(entry))],
       "replication": .array(summary.comparison.coverages.map(coverage)),
+      "behaviours": .array(summary.comparison.behaviours.map(behaviours)),
       "findings": .array(summary.findings.map { finding($0) }),
       "cells": .array(summary.cells.map { cell($0) }),
       "runs": .array(night.countedRuns.map { run($0, of: night.plan.id) }),
@@ -53,6 +54,16 @@ private enum SummaryDocument {
       "system": .string(entry.system), "rules": RuleExercise.listCodec.write(entry.coverage.rules),
       "left_out": .texts(entry.coverage.omissions),
     ]
+  }
+
+  private static func behaviours(_ coverage: BehaviourCoverage) -> JSONValue {
+    let items = coverage.items.map { item -> JSONValue in
+      [
+        "name": .string(item.tally.name), "status": .string(item.status.rawValue),
+        "queues": .count(item.tally.queues), "occurrences": .count(item.tally.occurrences),
+      ]
+    }
+    return ["version": 1, "system": .string(coverage.system), "items": .array(items)]
   }
 
   private static func finding(_ finding: TrackedFinding) -> JSONValue {

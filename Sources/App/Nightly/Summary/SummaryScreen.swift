@@ -1,3 +1,4 @@
+import Environment
 import Judging
 import Report
 
@@ -43,6 +44,7 @@ struct SummaryScreen {
       Readable.counted(summary.cells.count, "matrix cell"),
       "took \(Readable.duration(night.status.elapsed))",
     ]
+    if let seeds = night.seedsText { facts.insert(seeds, at: 1) }
     if summary.canary != .notRun { facts.append("canary \(summary.canary.rawValue)") }
     if summary.retries > 0 { facts.append(Readable.counted(summary.retries, "retry", "retries")) }
     let failing = FindingGroup.all(of: summary.findings.filter(\.failsNight))
@@ -58,7 +60,7 @@ struct SummaryScreen {
       ] + summary.comparison.blocks + [
         .text(facts.joined(separator: ", ") + "."), .list(texts: summary.setbacks),
       ],
-      body: body + (listsRules ? summary.comparison.ruleSections : []) + footer)
+      body: body + (listsRules ? summary.comparison.coverageSections : []) + footer)
   }
 
   private func section(_ title: String, _ groups: [FindingGroup], showing shown: Int) -> Block {
@@ -136,5 +138,18 @@ struct SummaryScreen {
     var shown = names.prefix(3).map { Readable.shortened($0, to: 44) }
     if names.count > 3 { shown.append("and \(Readable.count(names.count - 3)) more") }
     return shown.joined(separator: "; ")
+  }
+}
+
+extension Night {
+  /// The seeds of its rounds, such as `seed 7` or `seeds 7, 8, 9 and 2 more`; nil if it has none.
+  var seedsText: String? {
+    let cells = Set(plan.cells.filter(\.isOfMatrix).map(\.id))
+    let runs = countedRuns.map(\.run).filter { $0.purpose == .fresh && cells.contains($0.cell) }
+    let seeds = runs.map(\.seed).uniqued().sorted()
+    if seeds.isEmpty { return nil }
+    let shown = seeds.prefix(3).map { String($0) }.joined(separator: ", ")
+    let rest = seeds.count > 3 ? " and \(Readable.count(seeds.count - 3)) more" : ""
+    return (seeds.count == 1 ? "seed " : "seeds ") + shown + rest
   }
 }

@@ -25,7 +25,8 @@ struct SummaryFileTests {
     if hasRules {
       records[0].outcome?.scope = RunOutcome.Scope(
         hosts: [], faults: [], answers: [],
-        exercises: [RuleExercise(.oneVote, queues: 1, detail: "n2 voted")])
+        exercises: [RuleExercise(.oneVote, queues: 1, detail: "n2 voted")],
+        behaviours: [BehaviourTally(name: "cancels", queues: 1, occurrences: 3)])
     }
     var night = sampleNight(2, cells: cells, records: records)
     night.records.removeLast()
