@@ -71,6 +71,7 @@ package struct BugReport: Sendable {
   /// Whether the script showed the bug in most runs, and its control did not.
   package var isConfirmed: Bool { trial?.isConfirmed == true }
   var omissions: [String] { (try? script.get())?.omissions ?? [] }
+  var behaviourNote: String? { (try? script.get())?.behaviourNote }
   var hasStatus: Bool { status != nil }
   /// What the script said about the bug, in the run whose logs the report has.
   var observation: String? {

@@ -98,6 +98,7 @@ struct ReportPage {
       .code(["export RABBITMQ_SBIN=path/to/rabbitmq/sbin", "./run.sh", "./run.sh --control"]),
       verdict,
       .text(report.omissions.isEmpty ? nil : "Unlike the original run, it has no \(omitted)."),
+      .text(report.behaviourNote),
     ]
   }
 

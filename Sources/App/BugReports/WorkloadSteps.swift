@@ -15,11 +15,21 @@ struct WorkloadSteps {
     guard plan.application == nil, let clients = plan.clients else {
       return ["Run the programs or the workload of the run below."]
     }
-    let active = clients.filter { !$0.consumesOnlyInDrain }
-    return active.grouped(by: behaviour).flatMap { alike -> [String] in
+    // A behaviour describes the publishers that it adds.
+    let active = clients.filter { !$0.consumesOnlyInDrain && $0.rounds == nil }
+    let starts = active.grouped(by: behaviour).flatMap { alike -> [String] in
       let byQueue: [[ClientPlan]] = alike.grouped(by: \.description.queue)
       return byQueue.grouped { $0.map(\.description.node) }.map(sentence)
     }
+    return starts + plan.allGroups.compactMap(behaviours)
+  }
+
+  private func behaviours(of group: GroupPlan) -> String? {
+    let queues = plan.queues[group.queues].filter { $0.usage != nil }
+    let clauses = plan.behaviours(of: group).map(\.words)
+    if clauses.isEmpty { return nil }
+    return "For \(Readable.list(queues.map(ScriptClients.name))): "
+      + Readable.printable(clauses.joined(separator: "; ")) + "."
   }
 
   /// `queues` has the clients of each queue, which are on the same nodes.

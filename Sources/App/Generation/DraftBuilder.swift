@@ -1,6 +1,7 @@
 import Harness
 import Operations
 import Scenarios
+import Workloads
 
 /// A draft with its faults as episodes. It derives what follows from them: the order of the steps,
 /// the operator's restart and the length of the load.
@@ -101,7 +102,7 @@ struct DraftBuilder {
       return
     }
     for (index, group) in draft.groups.enumerated() where group.kinds == [.quorum] {
-      guard group.arguments["x-delivery-limit"] == nil,
+      guard group.workload != CombinedWorkload.name, group.arguments["x-delivery-limit"] == nil,
         let shape = target.shape(of: group, nodes: draft.nodes),
         shape.needsManualAcks || group.parameters.contains(where: { $0.name.hasSuffix("-mille") }),
         shape.queues.allSatisfy({ $0.options.deliveryLimit == 0 && $0.options.deadLetters == nil })
@@ -131,7 +132,9 @@ struct DraftBuilder {
 /// seconds, or a replica that is catching up would look stuck.
 private func fitSnapshotChunks(in draft: inout ScenarioDraft) {
   guard let options = draft.simulator else { return }
-  let sizes = draft.groups.flatMap(\.parameters).filter { $0.name == "payload-max-bytes" }
+  let sizes = draft.groups.flatMap(\.parameters).filter {
+    ["payload-max-bytes", "mixed-sizes-bytes"].contains($0.name)
+  }
   let needed = Int(sizes.map(\.value).max() ?? 0) * options[.latency] / 500
   draft.simulator?[.snapshotChunkBytes] = max(options[.snapshotChunkBytes], needed)
 }

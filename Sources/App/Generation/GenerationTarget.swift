@@ -4,6 +4,7 @@ package import Features
 package import Harness
 package import Operations
 import Scenarios
+import Workloads
 
 /// The system that scenarios are generated for: what it supports, and what the user has fixed.
 package struct GenerationTarget: Sendable {
@@ -42,6 +43,8 @@ package struct GenerationTarget: Sendable {
   package var groupSize: Int?
   /// Values by full parameter name, for every workload that has the parameter.
   package var fixedParameters: [String: Int64] = [:]
+  /// The behaviours that the system lacks, by their parameters.
+  package var unsupportedBehaviours: [String] = []
 
   /// All that the system supports. The caller narrows it to what the user has fixed.
   package init(_ system: SystemCapabilities, kinds: [QueueKind], workloads: [any Workload.Type]) {
@@ -111,7 +114,9 @@ package struct GenerationTarget: Sendable {
   func has(_ feature: RabbitMQFeature) -> Bool { release?.has(feature) ?? true }
 
   func workload(named name: String) -> (any Workload.Type)? {
-    workloads.first { $0.name == name }
+    let isDrawn =
+      name == CombinedWorkload.name && workloads.contains { $0 == GeneratedWorkload.self }
+    return isDrawn ? CombinedWorkload.self : workloads.first { $0.name == name }
   }
 }
 

@@ -47,7 +47,8 @@ struct ShrinkSession {
     let runner = await makeRunner(after: result)
     if let runner { report = try await runner.verified(report, isQuiet: isQuiet) }
     try files.write(report)
-    var lines = [result.summary, result.frequency] + (files.folder == nil ? [] : report.verdict)
+    var lines = [result.summary, result.frequency] + result.behaviours
+    if files.folder != nil { lines += report.verdict }
     lines += ["", "Scenario:   \(files.scenario)", "Bug report: \(files.report)"]
     if result.evidence.directory != source.directory {
       lines.append("Run:        \(result.evidence.directory)")

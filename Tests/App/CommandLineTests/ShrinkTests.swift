@@ -64,6 +64,21 @@ import Testing
     #expect(again.ending == .exited(1), "\(again.output)\(again.errors)")
   }
 
+  @Test func aGeneratedRunShrinksToTheBehavioursThatItsFailureNeeds() async throws {
+    let options =
+      " --no-control --plant-bug letter-forgotten --workload generated --queues 2"
+      + " --set at-least-once-dead-letters=1 --set discards=200 --set multiple-acks=500"
+    let failing = try await stoat(Self.compare + options)
+    try #require(failing.ending == .exited(1), "\(failing.output)\(failing.errors)")
+    let shrunk = try await stoat("shrink runs/latest --output bug.yaml --budget 2m --jobs 1")
+    try #require(shrunk.ending == .exited(0), "\(shrunk.output)\(shrunk.errors)")
+    let lines = shrunk.output.split(separator: "\n").filter { $0.hasPrefix("Behaviours") }
+    #expect(lines.count == 1 && lines.joined().split(separator: ";").count <= 3, "\(lines)")
+    for report in try [lines.joined(), text(of: "bug.md")] {
+      #expect(report.contains("dead-letters at least once"))
+    }
+  }
+
   @Test func aRunWithoutAFindingIsRefused() async throws {
     _ = try await stoat(Self.compare + " --seed 1 --no-control")
     let refused = try await stoat("shrink runs/latest --output bug.yaml")

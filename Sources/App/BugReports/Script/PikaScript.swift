@@ -25,6 +25,8 @@ struct PikaScript: Sendable {
   let ingredients: [Ingredient]
   /// What the run's clients did and the script's do not.
   let omissions: [String]
+  /// Names the behaviours of the run that the script lacks; nil if it has them all.
+  let behaviourNote: String?
 
   /// All queues of the plan get their clients, but only `queues` can show the symptom.
   init(
@@ -37,6 +39,10 @@ struct PikaScript: Sendable {
       plan, on: nodes, defaults: defaults, tracksOffsets: symptom.kind == .skippedOffsets)
     let faults = try ScriptFaults(steps, of: plan, rate: clients.rate)
     (self.title, self.steps, omissions) = (title, steps, clients.omissions)
+    let omitted = clients.omittedBehaviours.joined(separator: "; ")
+    behaviourNote =
+      omitted.isEmpty
+      ? nil : "The script leaves out or only approximates these behaviours of the run: \(omitted)."
     let harmful = steps.reversed().filter { !$0.fault.kind.isRestoring }
     ingredients = harmful.map { .fault($0.id) } + clients.ingredients
 
@@ -143,8 +149,10 @@ struct PikaScript: Sendable {
         "\"\"\"\(title.filter { $0 != "\"" && $0 != "\\" }).", "",
         "Start it with run.sh.\(control)", "\"\"\"",
       ]
+    let note = behaviourNote.map { ["# " + $0.filter { !$0.isNewline }] } ?? []
     let main = statements.lines(controlling: ingredient)
     let parts = ScriptParts(String(cString: stoat_reproduction_parts()), usedBy: main)
-    return (header + [""] + parts.lines + ["", ""] + main).map { $0 + "\n" }.joined()
+    let lines: [[String]] = [header, note, [""], parts.lines, ["", ""], main]
+    return lines.joined().map { $0 + "\n" }.joined()
   }
 }

@@ -27,6 +27,14 @@ struct ScriptClients {
     var isLate = false
   }
 
+  /// The behaviours that a script has. It leaves out or only approximates the others.
+  private static let expressedBehaviours: Set<String> = [
+    "unroutable-publishes", "pollers", "only-pollers", "unlimited-prefetch", "nack-requeues",
+    "crashing-consumers", "consumer-priorities", "message-ttl", "max-length", "max-length-bytes",
+    "reject-publish", "delivery-limit", "no-delivery-limit", "single-active-consumer",
+    "queue-expiry", "single-replica", "limits-by-policy", "limits-by-operator-policy",
+  ]
+
   private let plan: TestPlan
   private let nodes: [NodeID]
   private let defaults: QueueDefaults
@@ -53,7 +61,7 @@ struct ScriptClients {
     if plan.queues.contains(where: { $0.options.deadLetters != nil }) {
       throw ScriptRefusal("a script does not follow dead letters")
     }
-    for client in planned where !client.consumesOnlyInDrain {
+    for client in planned where !client.consumesOnlyInDrain && client.rounds == nil {
       for churner in client.churners where nodes.contains(churner.node) { add(churner) }
       guard nodes.contains(client.description.node) else { continue }
       switch client.behaviour {
@@ -67,6 +75,7 @@ struct ScriptClients {
       ("exchanges", plan.queues.contains { $0.options.fanOut != nil }),
       ("shared connections", planned.contains { $0.connectionOwner != nil }),
       ("bursts", traffic.contains { $0.bursts != nil }),
+      ("stalls of consumers", planned.contains { $0.habits?.stall ?? .zero > .zero }),
       ("resends", traffic.contains(where: \.resendsUnconfirmed)),
       (
         tracksOffsets ? "failover of publishers" : "failover to other nodes",
@@ -75,6 +84,12 @@ struct ScriptClients {
       ("transient messages", traffic.contains(where: \.isTransient)),
       ("automatic acks", traffic.contains(where: \.acknowledgesAutomatically)),
     ].filter(\.1).map(\.0)
+  }
+
+  /// The behaviours of the plan that the script does not have, in words.
+  var omittedBehaviours: [String] {
+    let all = plan.queues.compactMap(\.usage).flatMap(\.behaviours)
+    return all.filter { !Self.expressedBehaviours.contains($0.name) }.map(\.words).uniqued()
   }
 
   /// Such as `stream2`. It needs no quotes in a shell or in Erlang.

@@ -57,6 +57,11 @@ struct SearchSpace {
       target.workloads.removeAll { $0 is any BindingWorkload.Type }
     }
     try Self.requireSupportedWorkload(in: target)
+    if base.hasBehaviours {
+      target.unsupportedBehaviours = PlanOptions.behaviours(unsupportedOn: base.kinds) {
+        capabilities.refusals(of: $0).count
+      }
+    }
     let configuresNodes = !choice.conf.isEmpty || choice.advancedConfig != nil
     if configuresNodes { target.tunesBroker = false }
     if input.nodes != nil || configuresNodes { target.nodes = base.cluster.nodes }

@@ -2,6 +2,7 @@ import Capabilities
 import Harness
 import Operations
 import Scenarios
+import Workloads
 
 /// Draws queue groups from a random subset of queue types, workloads and client features.
 struct GroupGenerator {
@@ -23,6 +24,8 @@ struct GroupGenerator {
   private let mostConsumers: Int
   private var draws: Draws
   private var batchDraws: Draws
+  private let seed: UInt64
+  private var combinations: CombinationDraws?
 
   init(target: GenerationTarget, nodes: Int, survivesNodeLoss: Bool = false, seed: UInt64) {
     var draws = Draws(seed: seed, stream: .groups)
@@ -44,6 +47,7 @@ struct GroupGenerator {
     mostConsumers = target.isSimulated ? (draws.percent(8) ? 48 : 6) : 72
     self.target = target
     self.nodes = nodes
+    self.seed = seed
     self.survivesNodeLoss = survivesNodeLoss
     self.draws = draws
     batchDraws = Draws(seed: seed, stream: .batches)
@@ -86,6 +90,10 @@ struct GroupGenerator {
     var group = QueueGroup(id: id, kinds: [kind])
     group.workload = type.name
     drawPlacement(of: &group, kind: kind)
+    if type == GeneratedWorkload.self || type == CombinedWorkload.self {
+      drawBehaviours(of: &group)
+      return group
+    }
     drawClients(of: &group, workload: type, budget: budget)
     let shape = WorkloadShape(of: group, workload: type, nodes: nodes)
     if !arguments.isEmpty, shape.isPaced, !shape.hasRouters, draws.percent(40) {
@@ -107,6 +115,23 @@ struct GroupGenerator {
     // The first group keeps clients on every node, so that faults of any node meet traffic.
     if target.profile == .real, id > 0 { group.traffic.failsOver = batchDraws.percent(25) }
     return group
+  }
+
+  /// The behaviours decide the group's clients, traffic and queue arguments.
+  private mutating func drawBehaviours(of group: inout QueueGroup) {
+    // The placement decides the members, because the faults have to suit them.
+    let excluded = target.unsupportedBehaviours + ["single-replica"]
+    var sequence =
+      combinations
+      ?? CombinationDraws(seed: seed, fixed: excluded.map { WorkloadSettings.Entry($0, 0) })
+    let drawn = sequence.next()
+    combinations = sequence
+    group.workload = CombinedWorkload.name
+    group.parameters = CombinedWorkload.parameters.compactMap { parameter in
+      drawn.first { $0.name == parameter.name && $0.value != parameter.defaultValue }
+    }
+    // A short load and a queue limit leave few confirms.
+    group.minimumConfirmed = 1
   }
 
   /// The enabled workloads that the queue type supports, or else those of the target.

@@ -1,6 +1,7 @@
 import Harness
 package import Operations
-import Scenarios
+package import Scenarios
+import Workloads
 
 /// A change that makes a queue group smaller, or brings it closer to its defaults.
 package enum GroupEdit: Hashable, Sendable {
@@ -64,7 +65,13 @@ package enum GroupEdit: Hashable, Sendable {
     lower(group.queues) { .queues($0) }
     lower(group.traffic.producers) { .producers($0) }
     lower(group.traffic.consumers) { .consumers($0) }
+    let behaviours = group.behaviours
     for entry in group.parameters {
+      // A behaviour counts as much as a fault. Half of its value would not be simpler.
+      if behaviours.contains(entry.name) {
+        add(.parameter(entry.name, nil), gain: 40, risk: min(0.5, 1.5 / Double(behaviours.count)))
+        continue
+      }
       add(.parameter(entry.name, nil))
       guard let parameter = parameters.first(where: { $0.name == entry.name }),
         let value = halfway(from: entry.value, to: parameter)
@@ -91,5 +98,14 @@ package enum GroupEdit: Hashable, Sendable {
     let unit: Int64 = parameter.name.hasSuffix("-ns") ? 1_000_000 : 1
     let half = value / 2 / unit * unit
     return half > max(0, parameter.defaultValue) ? half : nil
+  }
+}
+
+extension QueueGroup {
+  /// The parameters that turn its behaviours on.
+  package var behaviours: [String] {
+    guard workload == CombinedWorkload.name else { return [] }
+    let all = Behaviour.all.map(\.parameter.name)
+    return parameters.filter { $0.value != 0 && all.contains($0.name) }.map(\.name)
   }
 }
