@@ -21,7 +21,7 @@ import Workloads
 
   private func makeSummary(on broker: SystemSpec.Broker) -> ExplorationSummary {
     let target = GenerationTarget(
-      profile: .simulator, kinds: [.quorum], workloads: WorkloadCatalogue.all)
+      profile: .simulator, kinds: [.quorum], workloads: WorkloadCatalogue.fixed)
     return ExplorationSummary(
       settings: SearchSettings(system: SystemSpec(broker), target: target), directory: "explore",
       ending: .runs, time: SearchTime(), tally: SearchTally(), findings: [], keptRuns: [],

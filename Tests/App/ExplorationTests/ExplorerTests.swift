@@ -29,7 +29,7 @@ import Workloads
     var system = SystemSpec(.simulated)
     system.plantedBugs = bugs
     let target = GenerationTarget(
-      profile: .simulator, kinds: [.quorum], workloads: WorkloadCatalogue.all)
+      profile: .simulator, kinds: [.quorum], workloads: WorkloadCatalogue.fixed)
     var settings = SearchSettings(system: system, target: target)
     settings.runLimit = runs
     settings.runsDirectory = scratch.file(name)

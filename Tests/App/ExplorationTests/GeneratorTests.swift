@@ -13,7 +13,8 @@ import Workloads
 /// Generated drafts are valid, survivable, affordable and varied.
 @Suite(.needs(.time, gate: .extended)) struct GeneratorTests {
   private static func target(_ profile: SystemTraits.CostProfile) -> GenerationTarget {
-    GenerationTarget(profile: profile, kinds: QueueKind.defaults, workloads: WorkloadCatalogue.all)
+    GenerationTarget(
+      profile: profile, kinds: QueueKind.defaults, workloads: WorkloadCatalogue.fixed)
   }
 
   private static let simulated = generate(for: target(.simulator), count: 500)
@@ -107,7 +108,7 @@ import Workloads
     #expect(Set(expected).subtracting(steps.map(\.fault.kind)).isEmpty)
     #expect(Set(steps.compactMap(\.trigger.milestone)) == Set(Milestone.allCases))
     #expect(Set(steps.compactMap(\.trigger.occasion?.operation)) == Set(BrokerOperation.allCases))
-    #expect(Set(groups.map(\.workload)) == Set(WorkloadCatalogue.all.map { $0.name }))
+    #expect(Set(groups.map(\.workload)) == Set(WorkloadCatalogue.fixed.map { $0.name }))
     #expect(Set(groups.flatMap(\.kinds)) == Set(QueueKind.defaults))
     let arguments = groups.flatMap(\.arguments.entries).map(\.key)
     #expect(Set(arguments) == Set(target.queueArguments.map { "x-" + $0 }))
@@ -196,7 +197,7 @@ import Workloads
     release: BrokerRelease, hasOverflow: Bool, hasTTL: Bool
   ) {
     var target = GenerationTarget(
-      profile: .real, kinds: [.quorum], workloads: WorkloadCatalogue.all)
+      profile: .real, kinds: [.quorum], workloads: WorkloadCatalogue.fixed)
     target.release = release
     let groups = Self.generate(for: target, count: 40).flatMap(\.groups)
     #expect(groups.contains { $0.arguments["x-overflow"] != nil } == hasOverflow)

@@ -29,7 +29,7 @@ struct DrawnRun {
     let bugs = draws.percent(50) ? Self.losingBugs : PlantedBugs.named.map(\.name)
     bug = draws.percent(50) ? draws.pick(bugs) : nil
     var target = GenerationTarget(
-      .simulated(queueArguments: []), kinds: QueueKind.defaults, workloads: WorkloadCatalogue.all)
+      .simulated(queueArguments: []), kinds: QueueKind.defaults, workloads: WorkloadCatalogue.fixed)
     if let finder = bug.flatMap({ Complaint.Finder(ofPlanted: $0) }) {
       target.kinds = finder.needsMirroredQueue ? [.mirrored] : [.plain, .quorum]
     }

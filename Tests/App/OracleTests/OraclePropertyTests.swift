@@ -62,7 +62,7 @@ import Workloads
       #expect(trials.count { $0.losses[kind] != nil } > 0, "no true loss \(kind.rawValue)")
     }
     let expected =
-      WorkloadCatalogue.all.map { $0.name } + QueueKind.defaults.map(\.rawValue) + [
+      WorkloadCatalogue.fixed.map { $0.name } + QueueKind.defaults.map(\.rawValue) + [
         "net tick 5", "net tick 60", "lowest rate", "high rate", "failover", "automatic acks",
         "transient", "x-message-ttl", "x-max-length", "x-delivery-limit",
       ]

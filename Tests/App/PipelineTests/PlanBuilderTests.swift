@@ -91,7 +91,7 @@ import Workloads
     #expect(options.controlPlan().load == .seconds(10))
   }
 
-  @Test(arguments: WorkloadCatalogue.all.map { $0.name })
+  @Test(arguments: WorkloadCatalogue.all.map { $0.name }.filter { $0 != GeneratedWorkload.name })
   func theWorkloadSaysWhatItNeeds(name: String) throws {
     let workload = try #require(WorkloadCatalogue.named(name))
     var options = try PlanOptions(#require(ScenarioLibrary.named("halves-5")))

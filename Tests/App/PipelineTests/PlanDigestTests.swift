@@ -10,6 +10,9 @@ import Workloads
 /// The bytes of plans change only together with the version of the generators, and old plans still
 /// run.
 @Suite struct PlanDigestTests {
+  /// What `generated` draws changes with the list of behaviours.
+  private static let pinned = ScenarioLibrary.all.filter { $0.name != "generated" }
+
   private static func fnv1a(_ text: String) -> UInt64 {
     text.utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
   }
@@ -33,11 +36,11 @@ import Workloads
   @Test func theLastRowIsThatOfThePresentVersion() throws {
     #expect(Self.fnv1a("foobar") == 0x8594_4171_F739_67E8)
     #expect(PlanDigests.table.map(\.version) == Array(1...SeededGenerator.version))
-    #expect(try Set(digests().losing.keys) == Set(WorkloadCatalogue.all.map { $0.name }))
-    #expect(try Set(digests().scenarios.keys) == Set(ScenarioLibrary.all.map(\.name)))
+    #expect(try Set(digests().losing.keys) == Set(WorkloadCatalogue.fixed.map { $0.name }))
+    #expect(try Set(digests().scenarios.keys) == Set(Self.pinned.map(\.name)))
   }
 
-  @Test(arguments: WorkloadCatalogue.all.map { $0.name })
+  @Test(arguments: WorkloadCatalogue.fixed.map { $0.name })
   func theLosingScheduleOfTenSeedsIsKnown(workload: String) throws {
     let known = try #require(digests().losing[workload])
     let made = try (1...10).map {
@@ -46,7 +49,7 @@ import Workloads
     #expect(made == known, "\(made.map { "0x" + String($0, radix: 16) })")
   }
 
-  @Test(.needs(.time), arguments: ScenarioLibrary.all)
+  @Test(.needs(.time), arguments: pinned)
   func everyScenarioIsKnown(scenario: Scenario) throws {
     let known = try #require(digests().scenarios[scenario.name])
     let made = try digest(of: scenario)
