@@ -554,6 +554,12 @@ let targets: [Target] = [
     ]),
   tests(.unit, "Tests/WorkloadsTests", ["Environment", "Operations", "Harness", "Workloads"]),
   tests(
+    .unit, "Tests/BehavioursTests",
+    [
+      "Environment", "Operations", "Harness", "Scenarios", "Workloads", "Judging", "Planning",
+      "Execution", "Hosts", "Stories", "TestNeeds",
+    ]),
+  tests(
     .unit, "Tests/CheckersTests",
     [
       "Environment", "Operations", "HistoryFormats", "Harness", "SystemControl", "Running",

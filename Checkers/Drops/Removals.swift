@@ -7,7 +7,8 @@ import Record
 /// nanoseconds.
 ///
 /// - An answered purge explains as many messages as it counted, among those that were published
-///   before its answer and that no consumer had discarded. An indeterminate one explains any number.
+///   before its answer and that no consumer had discarded. An indeterminate one explains any number,
+///   and so does one that a failure reached, since a channel may then have repeated it.
 /// - A delete explains the messages that were published before the queue was declared again, unless
 ///   they had left the queue long before.
 struct Removals {
@@ -38,9 +39,12 @@ struct Removals {
         until = disturbances.arrival(ofSentAt: until.instant).nanoseconds
       }
       if operation.action == .purge {
+        let isCounted = !disturbances.only(.failures).occur(
+          between: operation.invokedAt, and: until)
         all.append(
           Removal(
-            exemption: .purged, from: operation.invokedAt, until: until, count: operation.removed))
+            exemption: .purged, from: operation.invokedAt, until: until,
+            count: isCounted ? operation.removed : nil))
       } else if operation.action == .delete {
         let declared = operations[number...].first { $0.action == .declare && $0.stage == .ok }
         all.append(

@@ -33,6 +33,7 @@ struct DeliveryAudit {
   let record: HistoryRecord
   private(set) lazy var life = SignsOfLife(record)
   private(set) var repetitions: [Repetition] = []
+  private var effects = FaultEffects()
   private var earlier: [Int32: Earlier] = [:]
   private var anomalies: [Int32: UInt16] = [:]
   private var cancels: [Int: CancelledDeliveries] = [:]
@@ -47,6 +48,7 @@ struct DeliveryAudit {
   }
 
   mutating func run(under effects: FaultEffects) {
+    self.effects = effects
     for number in 0..<Int32(record.holds.count) { count(number) }
     for hold in lateUnflagged { markUnflagged(hold) }
     refuteProofs()
@@ -139,7 +141,7 @@ struct DeliveryAudit {
     if hold.isFlagged {
       mark(.redelivered, number)
     } else if state.hasUnflagged
-      || max(record.sentThroughDisturbances(number), life.sent(hold)) > state.firstSeenAt
+      || max(record.sentThroughDisturbances(number), leftQueue(hold)) > state.firstSeenAt
     {
       markUnflagged(number, firstSeenAt: state.firstSeenAt)
     } else if record.disturbance.isAfter(hold.receivedAt), hold.roomAfter > state.firstSeenAt {
@@ -160,6 +162,17 @@ struct DeliveryAudit {
     }
     add(number, to: &state)
     earlier[hold.message] = state
+  }
+
+  /// After when a queue sent a delivery. In a failure, a quorum queue's replica may pass on an old
+  /// one after the channel has answered later requests.
+  private mutating func leftQueue(_ hold: Hold) -> Int64 {
+    let queue = record.header.queues[Int(hold.queue)]
+    guard record.criteria.rules.faultsReachChannels, queue.kind == .quorum, hold.isPushed,
+      effects.only(.failures, in: EffectScope(consumersOf: queue)).occur(
+        between: hold.sentAfter, and: hold.receivedAt)
+    else { return life.sent(hold) }
+    return hold.sentAfter
   }
 
   private mutating func begin(with first: Int32) -> Earlier {

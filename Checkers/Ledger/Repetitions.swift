@@ -177,10 +177,20 @@ struct Repetitions {
       && life.last(of: ack.session) <= hold.receivedAt
   }
 
-  /// Whether a lost session can have been sent the message before anybody received it.
+  /// Whether a session can have been sent the message before anybody received it, and have read it
+  /// only after the queue had given it up: the session is lost, or a failure reached its node.
   private func mayBeLateRead(_ hold: Hold, _ life: SignsOfLife) -> Bool {
-    record.criteria.rules.allowsLateReads && record.sessions[Int(hold.session)].isLost
-      && life.last(of: hold.session) <= firstSeen(hold).nanoseconds
+    let (rules, session) = (record.criteria.rules, record.sessions[Int(hold.session)])
+    let seen = firstSeen(hold)
+    if session.isLost, rules.allowsLateReads, life.last(of: hold.session) <= seen.nanoseconds {
+      return true
+    }
+    guard rules.faultsReachChannels, !hold.isFlagged, life.sent(hold) <= seen.nanoseconds else {
+      return false
+    }
+    let scope = record.faults.scope(
+      of: record.header.queues[Int(hold.queue)], from: session.owner.map { [$0.node] })
+    return effects.only(.failures, in: scope).occur(from: seen, to: seen)
   }
 
   /// Whether the broker can have lost a consumer of a queue in this time.

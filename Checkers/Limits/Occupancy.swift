@@ -30,13 +30,13 @@ struct Occupancy {
     let message = queue.record.messages[Int(number)]
     let last = message.last < 0 ? nil : queue.record.holds[Int(message.last)]
     // A dead letter may count until its new queue has confirmed it.
-    if let dropped = queue.dropTime(of: number), message.outcome != .nacked {
+    if let dropped = queue.dropTime(of: number), !message.flags.contains(.nacked) {
       return max(dropped, last?.receivedAt ?? .min)
     }
     if let last, last.isAcked { return last.receivedAt }
     if last == nil {
       let mayBeGone = queue.plan.dropPolicy.canDrop || queue.usage.isEmptied
-      if message.hasFailed || message.outcome == .nacked { return nil }
+      if message.hasFailed || message.flags.contains(.nacked) { return nil }
       if !message.isConfirmed, !mayBeGone { return nil }
     }
     // Only a removal that follows all that is known of it has definitely taken it.

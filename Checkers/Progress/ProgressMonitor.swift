@@ -218,6 +218,11 @@ struct ProgressMonitor: Sendable {
       succeed(client)
       lastConfirm = now
     case .completed where message.flags.contains(.closedInOrder): succeed(client)
+    // A commit that a full queue has refused.
+    case .completed
+    where message.outcome == .nacked && !message.flags.contains(.numbered) && expectsNacks[queue]
+      && queues[queue].plan.usage != nil:
+      succeed(client)
     case .completed: clients[client].publisher.fail(at: now, calmSince: condition.lastChange)
     case _ where place(of: message.session) == nil: break
     case .written:

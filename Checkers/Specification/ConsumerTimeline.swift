@@ -107,7 +107,7 @@ struct ConsumerTimeline {
   }
 
   private mutating func datePushes(in queue: RecordedQueue, _ starts: inout [Int64]) {
-    var credit = Credit(of: consumer, under: failures)
+    var credit = Credit(of: consumer, in: queue, under: failures)
     var interruption = 0
     aliveAt = consumer.requests.first?.invokedAt ?? .min
     for number in consumer.deliveries {

@@ -40,6 +40,8 @@ struct OpenHolds {
 
 /// How many messages a pushed consumer may hold, as its subscriptions and its queue change.
 struct Credit {
+  private static let lateDeliveries = Duration.seconds(1).nanoseconds
+
   private var requests: ArraySlice<RequestRecord>
   /// The recoveries that may not be over.
   private var recoveries: ArraySlice<QueueFailures.Period>
@@ -52,7 +54,12 @@ struct Credit {
   private var cancelledAt = Int64.min
   private(set) var limit = Int.unlimited
 
-  init(of consumer: Consumer, under failures: QueueFailures) {
+  /// The deliveries, if a recovery can make the open holds omit some whose acks still give credit.
+  private let holds: [Hold]
+
+  init(of consumer: Consumer, in queue: RecordedQueue, under failures: QueueFailures) {
+    let isNeeded = queue.hasInstants && !failures.recoveries.isEmpty && consumer.requests.count > 1
+    holds = isNeeded ? consumer.deliveries.map { queue[delivery: $0] } : []
     requests = consumer.requests[...]
     recoveries = failures.recoveries.drop { $0.to < consumer.requests.first?.invokedAt ?? .min }
   }
@@ -95,9 +102,12 @@ struct Credit {
     if isCancelled, prefetch < .unlimited {
       // The acks for an earlier subscription can give credit to one that reuses its tag.
       open.removeAll(endingBy: request.invokedAt - 1)
-      // A cancel with `no-wait` ends after the consume behind it has begun.
-      replaced = (max(request.invokedAt, cancelledAt), prefetch)
-      prefetch = open.count
+      // After a cancel with `no-wait`, nothing marks the last delivery of the old subscription.
+      let isPipelined = cancelledAt > request.invokedAt && cancelledAt < .max
+      replaced = (isPipelined ? cancelledAt + Self.lateDeliveries : request.invokedAt, prefetch)
+      prefetch = max(
+        open.count,
+        holds.count { $0.receivedAt < request.invokedAt && request.invokedAt <= $0.endedAt })
     }
     prefetch =
       request.prefetch == 0 ? .unlimited : min(.unlimited, prefetch + Int(request.prefetch))

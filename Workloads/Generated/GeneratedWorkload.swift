@@ -61,13 +61,17 @@ package struct CombinationDraws {
 
   /// The parameters of the next combination that differ from the defaults.
   package mutating func next() -> [WorkloadSettings.Entry] {
-    var chosen = forced
+    var chosen = withNeeds(forced) ?? forced
+    var unfit: [String] = []
     let size = Int(draws.draw(in: Self.sizes))
-    while chosen.count < size, let next = best(beside: chosen, where: { _ in true }) {
-      chosen.append(next)
-      addNeeds(to: &chosen)
+    while chosen.count < size, let next = best(beside: chosen, where: { !unfit.contains($0.name) })
+    {
+      if let larger = withNeeds(chosen + [next], from: chosen.count) {
+        chosen = larger
+      } else {
+        unfit.append(Self.all[next].name)
+      }
     }
-    addNeeds(to: &chosen)
     for one in chosen { for other in chosen where other != one { pairs[one][other] += 1 } }
     var entries = fixed
     let endsSubscriptions = chosen.contains { Self.all[$0].values.isWeight }
@@ -89,28 +93,31 @@ package struct CombinationDraws {
     draws.magnitude(in: values.drawn) * values.unit
   }
 
-  private mutating func addNeeds(to chosen: inout [Int]) {
-    var place = 0
+  /// The behaviours with what those from `first` on need; nil if something excludes that.
+  private mutating func withNeeds(_ behaviours: [Int], from first: Int = 0) -> [Int]? {
+    var (chosen, place) = (behaviours, first)
     while place < chosen.count {
       defer { place += 1 }
       guard let need = Self.all[chosen[place]].need,
-        !chosen.contains(where: { Self.all[$0].traits.contains(need) }),
-        let supplier = best(beside: chosen, where: { $0.traits.contains(need) })
+        !chosen.contains(where: { Self.all[$0].traits.contains(need) })
       else { continue }
+      guard let supplier = best(beside: chosen, where: { $0.traits.contains(need) }) else {
+        return nil
+      }
       chosen.append(supplier)
     }
+    return chosen
   }
 
-  /// The compatible behaviour that adds most new pairs. The first of a combination is the one with
-  /// most pairs left.
+  /// The compatible behaviour that adds most new pairs. The first of a combination is one of those
+  /// that have had the fewest partners.
   private mutating func best(beside chosen: [Int], where fits: (Behaviour) -> Bool) -> Int? {
     var (best, highest) = ([Int](), -1)
     for candidate in free
     where !chosen.contains(candidate) && fits(Self.all[candidate])
       && chosen.allSatisfy({ Self.areCompatible[candidate][$0] })
     {
-      let partners = chosen.isEmpty ? free : chosen
-      let gain = partners.count { Self.areCompatible[candidate][$0] && pairs[candidate][$0] == 0 }
+      let gain = (chosen.isEmpty ? free : chosen).count { pairs[candidate][$0] == 0 }
       if gain > highest { (best, highest) = ([], gain) }
       if gain == highest { best.append(candidate) }
     }

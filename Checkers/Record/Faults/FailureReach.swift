@@ -51,7 +51,9 @@ package struct FailureReach {
         case .connectionBroken: return fault.nodes.isEmpty || fault.nodes.contains(node)
         // A delay causes an error only through a timeout.
         case .delayed: return start < end.earlier(by: FaultEffects.transit)
-        case .leaderMoved: return tracker.hasChanged(queue.id, during: fault)
+        // Maintenance mode stops a member, which may leave no majority to elect another leader.
+        case .leaderMoved:
+          return tracker.hasChanged(queue.id, during: fault) || tracker.needsEveryMember(queue)
         default:
           // Any other node matters only while the cluster notices that it has left or returned.
           let noticed = fault.from + tracker.netTick * 2 + FaultEffects.transit * 2

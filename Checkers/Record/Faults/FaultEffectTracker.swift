@@ -109,6 +109,12 @@ package struct FaultEffectTracker: Sendable {
     observed.changes[queue]?.contains { incident.overlaps(from: $0, to: $0) } ?? true
   }
 
+  /// Whether it is a quorum queue with one or two members.
+  func needsEveryMember(_ queue: QueueDescription) -> Bool {
+    queue.kind == .quorum
+      && plan.queues.contains { $0.id == queue.id && (1...2).contains($0.groupSize) }
+  }
+
   func isOnlySilence(_ cut: Incident) -> Bool { cut.verified == nil && observed.isOnlySilence(cut) }
 
   var netTick: Duration { plan.cluster.netTick }

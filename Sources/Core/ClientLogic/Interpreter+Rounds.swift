@@ -96,12 +96,18 @@ extension Interpreter {
     case .opened, .attemptFailed:
       completeWritten(of: index, as: interrupted, at: now, into: &actions)
       if case .opened = event, case .closing = state.stage { clients[index].rounds?.beginNext() }
-    case .lost where !state.awaitsCloseAnswer:
+    case .lost where !state.awaitsCloseAnswer && state.stage != .endingTransaction:
       completeWritten(of: index, as: interrupted, at: now, into: &actions)
     case .closeAnswered:
       completeWritten(of: index, as: .indefinite(.closedInOrder, ""), at: now, into: &actions)
     case .completed(Self.flushing(clients[index].description.id), let outcome):
-      let result = outcome == .accepted ? SessionOutcome.confirmed : interrupted
+      // RabbitMQ answers PRECONDITION_FAILED to a commit of which a queue has rejected a part.
+      let result: SessionOutcome =
+        switch outcome {
+        case .accepted: .confirmed
+        case .indefinite(.channelClosed(code: 406), let reason): .indefinite(.nacked, reason)
+        default: interrupted
+        }
       completeWritten(of: index, as: result, at: now, into: &actions)
       clients[index].rounds?.beginNext()
       return true

@@ -59,11 +59,12 @@ struct DrawnFaults {
       add(.slowLinks(node, conditions), for: 4_000...8_000, then: .heal(nil))
     case .lostClients: add(.resetClients(node))
     case .leaderTransfers:
-      for turn in 0..<4 {
-        for kind in [QueueKind.quorum, .mirrored] where kinds.contains(kind) {
+      // A mirrored queue needs longer to move, and steps on one node must not overlap.
+      for (turn, kind) in [QueueKind.quorum, .quorum, .quorum, .mirrored].enumerated() {
+        if kinds.contains(kind) {
           add(.transferLeader(kind, Self.node((first + turn) % Self.nodes)))
         }
-        wait(1_500...3_000)
+        wait(2_000...3_000)
       }
     case .maintenance: add(.drain(node), for: 4_000...7_000, then: .revive(node))
     case .memberChange:

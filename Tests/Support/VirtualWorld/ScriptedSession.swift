@@ -120,7 +120,8 @@ final class ScriptedSession: BrokerSession {
         session.cluster.declare(plan)
         session.answer(operation, .accepted)
       }
-    case .route, .declareTransient, .delete, .bind, .publishToExchange:
+    case .resubscribe, .recover, .endTransaction, .purge, .adopt, .route, .declareTransient,
+      .delete, .bind, .publishToExchange:
       preconditionFailure("a scripted cluster has a fixed topology; use the simulator")
     case .count(let operation, let queue):
       let script = cluster.script

@@ -90,6 +90,7 @@ struct PublisherStalls {
       guard let client = open.removeValue(forKey: operation) else { break }
       switch outcome {
       case .ok, .info(.closedInOrder): break
+      case .info(.nacked) where acceptsNacks: break
       default: return fail(client, at: now)
       }
       publishers[client]?.unconfirmedSince = nil

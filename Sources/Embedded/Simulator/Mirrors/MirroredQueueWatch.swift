@@ -203,7 +203,9 @@ struct MirroredQueueWatch {
       publish.queue == id && lineage.enqueues[publish.message] == nil
         && !clients.delivered.contains(publish.message)
     }
-    if let first = missing.min(by: { $0.message < $1.message }) {
+    // A channel confirms what it had sent to a queue that is deleted.
+    let isDeleted = queue.usage?.redeclareInterval ?? .zero > .zero
+    if !isDeleted, let first = missing.min(by: { $0.message < $1.message }) {
       fail(
         .enqueuedOnce, "message \(first.message) was confirmed, but no master enqueued it",
         at: first.confirmedAt)

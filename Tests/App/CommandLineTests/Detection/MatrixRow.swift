@@ -113,6 +113,7 @@ extension MatrixRow {
       settings = "partition-handling: autoheal"
       workload = slow
       bugs += ["M12", "M14", "M15"]
+    case .purged: workload = "{name: combined, set: {purges: 10s, pollers: 1}}"
     case .expectation: (kinds, expectation) = ("classic,quorum", "classic:valid")
     }
   }

@@ -1,0 +1,73 @@
+import Environment
+import Harness
+import Operations
+import Planning
+import Scenarios
+import Testing
+import Workloads
+
+@Suite struct CombinationDrawTests {
+  private func draws(seed: UInt64, count: Int, fixed: [WorkloadSettings.Entry] = [])
+    -> [[Behaviour]]
+  {
+    var sequence = CombinationDraws(seed: seed, fixed: fixed)
+    return (0..<count).map { _ in
+      CombinedWorkload.behaviours(in: WorkloadSettings(sequence.next())).map(\.0)
+    }
+  }
+
+  private func options(seed: UInt64, kinds: [QueueKind]) throws -> PlanOptions {
+    var options = try PlanOptions(#require(ScenarioLibrary.named("generated")))
+    (options.seed, options.kinds) = (seed, kinds)
+    return options
+  }
+
+  @Test(arguments: 1...20 as ClosedRange<UInt64>)
+  func aDrawIsSmallCompatibleAndHasWhatItNeeds(seed: UInt64) {
+    for drawn in draws(seed: seed, count: 30) {
+      #expect((3...9).contains(drawn.count))
+      for one in drawn {
+        #expect(drawn.allSatisfy { one.conflict(with: $0) == nil })
+        #expect(one.need.map(drawn.flatMap(\.traits).contains) ?? true, "\(drawn.map(\.name))")
+      }
+    }
+  }
+
+  /// Independent draws of this size would repeat about a quarter of their pairs.
+  @Test(arguments: 1...5 as ClosedRange<UInt64>)
+  func drawsPreferNewPairs(seed: UInt64) {
+    let pairs = draws(seed: seed, count: 64).flatMap { drawn in
+      drawn.flatMap { one in drawn.filter { one.name < $0.name }.map { [one.name, $0.name] } }
+    }
+    #expect(Set(pairs).count * 100 >= pairs.count * 85)
+    #expect(Set(pairs.joined()).count == Behaviour.all.count)
+  }
+
+  @Test func aSetBehaviourIsInEveryDrawAndZeroIsInNone() {
+    for drawn in draws(seed: 3, count: 40, fixed: [.init("auto-ack", 1), .init("pollers", 0)]) {
+      #expect(drawn.contains { $0.name == "auto-ack" } && !drawn.contains { $0.name == "pollers" })
+      #expect(!drawn.flatMap(\.traits).contains(.manualAcks))
+    }
+  }
+
+  @Test func oneSeedGivesOnePlan() throws {
+    let digests = try [1, 1, 2].map { try options(seed: $0, kinds: [.quorum]).plan().digest }
+    #expect(digests[0] == digests[1] && digests[0] != digests[2])
+  }
+
+  @Test func queueTypesAndTheControlShareTheirDraws() throws {
+    let both = try options(seed: 5, kinds: [.mirrored, .quorum])
+    let usages = [QueueKind.mirrored, .quorum].map { kind in
+      both.plan().queues.filter { $0.kind == kind }.map(\.usage)
+    }
+    #expect(usages[0] == usages[1] && usages[0].count >= 8)
+    #expect(try options(seed: 5, kinds: [.quorum]).plan().queues.map(\.usage) == usages[1])
+    #expect(both.controlPlan().queues.map(\.usage) == both.plan().queues.map(\.usage))
+  }
+
+  @Test(arguments: 1...10 as ClosedRange<UInt64>)
+  func aPlanIsReadBackUnchanged(seed: UInt64) throws {
+    let plan = try options(seed: seed, kinds: QueueKind.defaults).plan()
+    #expect(try TestPlan(parsing: plan.canonicalText) == plan)
+  }
+}
