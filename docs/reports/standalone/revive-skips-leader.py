@@ -1,0 +1,31 @@
+"""A quorum queue with one member stays down after its node leaves maintenance mode.
+
+Start it with run.sh. With --control, the queue has three members.
+"""
+
+import subprocess
+import sys
+import time
+
+import pika  # type: ignore[import]
+
+MEMBERS = 3 if "--control" in sys.argv else 1
+QUEUE = f"members-{MEMBERS}"
+
+with pika.BlockingConnection(pika.ConnectionParameters("n1")) as connection:
+    arguments = {"x-queue-type": "quorum", "x-quorum-initial-group-size": MEMBERS}
+    connection.channel().queue_declare(QUEUE, durable=True, arguments=arguments)
+subprocess.run(["on", "n1", "rabbitmq-upgrade -q drain && sleep 3 && rabbitmq-upgrade -q revive"], check=True)
+
+for _ in range(30):
+    try:
+        with pika.BlockingConnection(pika.ConnectionParameters("n1")) as connection:
+            channel = connection.channel()
+            channel.confirm_delivery()
+            channel.basic_publish("", QUEUE, b"message")
+        print("The bug did not show.")
+        sys.exit(0)
+    except pika.exceptions.NackError:
+        time.sleep(1)
+print("BUG: the queue still nacks every publish 30 s after the end of maintenance")
+sys.exit(1)
