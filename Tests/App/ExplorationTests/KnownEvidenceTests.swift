@@ -72,7 +72,7 @@ import Testing
   }
 
   @Test func everyBugHasASignOrACrashSite() {
-    let bare = (KnownBug.all + KnownBug.foundBySearch).filter {
+    let bare = KnownBug.labelled.filter {
       $0.signs.isEmpty && $0.crashSite == nil
     }
     #expect(bare.map(\.scenario) == [])

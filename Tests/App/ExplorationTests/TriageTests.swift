@@ -195,7 +195,10 @@ import Testing
   func aKnownStallExplainsNoOtherViolation(other: String, isComplete: Bool) {
     var stall = finding("progress")
     (stall.others, stall.hasErrorWithoutCrash) = ([other], other == "no-internal-errors")
-    #expect(KnownMatch(stall, version: "4.3.6") { _ in true }.isComplete == isComplete)
+    let match = KnownMatch(stall, version: "4.3.6") {
+      ![.singleMember, .redeclares, .resubscriptions].contains($0)
+    }
+    #expect(match.isComplete == isComplete)
   }
 
   @Test func aKnownLossDoesNotExplainAStallBesideIt() {
@@ -209,8 +212,8 @@ import Testing
   }
 
   @Test func aKnownCrashDoesNotExplainALossBesideIt() {
-    let match = KnownMatch(finding("at-least-once", at: "ra_lib:unwrap/1"), version: "4.3.6") { _ in
-      true
+    let match = KnownMatch(finding("at-least-once", at: "ra_lib:unwrap/1"), version: "4.3.6") {
+      $0 != .transactions
     }
     #expect(match.text.hasSuffix("at-least-once has no known match."))
   }

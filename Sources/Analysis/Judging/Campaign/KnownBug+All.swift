@@ -8,7 +8,7 @@ extension KnownBug {
   package static let all = losses + stalls + partitions + crashes + streams + routing
 
   /// The names by which a nightly file accepts them.
-  package static var names: [String] { (all + foundBySearch).map(\.scenario).uniqued() }
+  package static var names: [String] { labelled.map(\.scenario).uniqued() }
 
   /// The bugs that lose the messages of quorum queues on one of these versions.
   package static func quorumLosses(on versions: [String], upgrading: Bool) -> [KnownBug] {

@@ -18,6 +18,16 @@ package struct KnownBug: Hashable, Sendable {
     case manyConsumers
     /// The queue had fewer members than the cluster had nodes.
     case nodeWithoutReplica
+    /// A node failed, or leaders were moved, either of which replaces a classic queue's process.
+    case queueRestart
+    /// The queue had one member.
+    case singleMember
+    /// The queue had a combination of behaviours.
+    case behaviours
+    /// It had publishers that use transactions, or an operator who deletes and declares it.
+    case transactions, redeclares
+    /// Its consumers cancel, and subscribe again under the same tag.
+    case resubscriptions
     /// `progress` was violated in one of these ways.
     case stall([LivenessSymptom])
     /// The crash report contains this text.
@@ -72,6 +82,16 @@ package struct KnownBug: Hashable, Sendable {
     case starvedOnRemovedReplica
     /// Each message that missed a queue had such a route.
     case missedRoutes(RouteTrait)
+    /// Each lost message was committed in a transaction when a nack would have been correct.
+    case rejectedCommits
+    /// Settlements of deliveries from two masters account for each stall and each unacked message.
+    case mixedSettlements
+    /// Each internal error answered a request during a delete, and nothing else failed.
+    case errorsDuringDelete
+    /// The queue failed only from the maintenance of its one node until that node's next boot.
+    case downSinceMaintenance
+    /// Each message that was repeated, late or left unacked met a resubscription.
+    case resubscribedWithDeliveries
   }
 
   /// What stoat_state.erl recognises in the states of a queue's processes.
@@ -160,7 +180,7 @@ package struct KnownBug: Hashable, Sendable {
   package var canBreakQueue: Bool {
     crashSite != nil || conditions.contains(.fault(.powerLoss)) && queueType == .stream
       || symptoms.contains { [.stateMachineSafety, .replicasAgree, .clusterRecovers].contains($0) }
-      || signs.contains(.state(.missingReplica))
+      || signs.contains(.state(.missingReplica)) || signs.contains(.downSinceMaintenance)
   }
 
   /// Whether it can leave clients or messages stuck.

@@ -17,6 +17,13 @@ final class BugEvidence {
   /// How long after a reset Mnesia may report the partition.
   private static let reportDelay = Duration.seconds(10)
   private static let partition = "running_partitioned_network"
+  /// How a channel reports, to its client or in a crash, that a quorum queue's members are gone.
+  private static let goneInErrors = ["failed consuming from quorum", "Cannot get a message from"]
+  private static let goneInCrashes = [
+    "{register_enqueuer,", "{rabbit_quorum_queue,consume,", "{case_clause,{error,noproc}}",
+    "{case_clause,{error,shutdown}}", "{case_clause,{error,{shutdown,delete}}}",
+  ]
+  private static let clockSkew = Duration.seconds(2)
   /// Whatever else these forbid, another guarantee reports too.
   private static let orders: [Guarantee] = [.linearizableFIFO, .linearizableBag, .channelOrder]
 
@@ -25,6 +32,8 @@ final class BugEvidence {
   private let directory: RunDirectory
   private lazy var states = StateEvidence(in: directory, of: plan.nodes)
   private lazy var history = try? HistorySigns(in: directory)
+  /// For the signs that check a corrected history.
+  private lazy var wholeHistory = try? HistoryFile.open(directory.history).readAll().history
   private lazy var traces = (try? directory.readTraces(of: plan.nodes)).map {
     TraceSigns.all(in: $0, of: plan.queues.filter { $0.kind == .quorum }.map(\.name))
   }
@@ -70,6 +79,7 @@ final class BugEvidence {
         for text in lines { rest = rest.drop { !$0.line.contains(text) } }
         return !rest.isEmpty
       }
+    case .errorsDuringDelete where names.isEmpty: return hasCrashDuringDelete
     default: return queues.contains { names.contains($0.description.name) && shows(sign, in: $0) }
     }
   }
@@ -173,8 +183,79 @@ final class BugEvidence {
       return (witnesses(of: .routing) + witnesses(of: .atLeastOnce)).allSatisfy {
         $0.routeTrait == trait
       }
+    case .rejectedCommits: return hasRejectedCommits(queue, lost: lost)
+    case .mixedSettlements: return hasMixedSettlements(queue)
+    case .errorsDuringDelete: return failsOnlyDuringDeletes(queue)
+    case .resubscribedWithDeliveries:
+      return Resubscriptions(of: queue.description.id, in: wholeHistory?.events ?? []).explain(
+        queue)
+    case .downSinceMaintenance: return isDownSinceMaintenance(queue)
     case .logged, .partitionAtReset, .partitionAfterPause: return shows(sign, in: [])
     }
+  }
+
+  private func hasRejectedCommits(_ queue: QueueResult, lost: Set<MessageID>) -> Bool {
+    let locations = (try? directory.readTraces(of: plan.nodes)).map {
+      LossLocator($0).locate(Array(lost), in: queue.description.name)
+    }
+    guard locations?.allSatisfy({ $0 == nil || $0 == .neverApplied }) != false, let wholeHistory
+    else { return false }
+    return RejectedCommits(history: wholeHistory, plan: plan).explain(
+      lost, in: queue.description.id)
+  }
+
+  private func hasMixedSettlements(_ queue: QueueResult) -> Bool {
+    let promotions = log.filter {
+      $0.line.contains("Promoting mirror") && $0.line.contains("'\(queue.description.name)'")
+    }.map(\.at)
+    guard !promotions.isEmpty, let wholeHistory else { return false }
+    return MixedSettlements(of: queue.description.id, in: wholeHistory, promotions: promotions)
+      .explain(queue, plan: plan)
+  }
+
+  private func deletes(of queue: QueueID) -> [ClosedRange<Instant>] {
+    OperatorOutages.deletes(of: queue, in: wholeHistory?.events ?? [])
+  }
+
+  private func reportsGoneQueue(_ entry: LogLine) -> Bool {
+    Self.goneInCrashes.contains { entry.line.contains($0) }
+  }
+
+  /// For a crash that names no queue.
+  private var hasCrashDuringDelete: Bool {
+    let periods = plan.queues.filter { $0.kind == .quorum }.flatMap { deletes(of: $0.id) }
+    return log.contains { entry in
+      periods.contains { $0.contains(entry.at) } && reportsGoneQueue(entry)
+    }
+  }
+
+  private func failsOnlyDuringDeletes(_ queue: QueueResult) -> Bool {
+    let periods = deletes(of: queue.description.id)
+    let errors = queue.finding(.noInternalErrors)?.witnesses ?? []
+    func isOfGoneQueue(_ error: Witness) -> Bool {
+      let (node, skew) = (node(of: error.client), Self.clockSkew)
+      let near = error.to.earlier(by: skew)...error.to + skew
+      return Self.goneInErrors.contains { error.text.contains($0) }
+        || log.contains { $0.node == node && near.contains($0.at) && reportsGoneQueue($0) }
+    }
+    return !periods.isEmpty
+      && queue.deciding.filter(queue.violates).allSatisfy {
+        [.noInternalErrors, .cleanLogs].contains($0)
+      }
+      && errors.allSatisfy { error in
+        periods.contains { $0.contains(error.to) } && isOfGoneQueue(error)
+      }
+  }
+
+  private func isDownSinceMaintenance(_ queue: QueueResult) -> Bool {
+    let won = "queue '\(queue.description.name)' in vhost"
+    let leaders = log.filter { $0.line.contains(won) && $0.line.contains("-> leader in term") }
+      .map(\.node).uniqued()
+    let failures = queue.deciding.filter { $0 != .cleanLogs && queue.violates($0) }
+      .flatMap { queue.finding($0)?.witnesses ?? [] }
+    return leaders.count == 1
+      && OperatorOutages.outlastMaintenance(
+        failures.map(\.to), log: log.filter { $0.node == leaders[0] }.map { ($0.at, $0.line) })
   }
 
   private func lines(of node: NodeID) -> [LogLine] {

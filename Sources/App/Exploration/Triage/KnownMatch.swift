@@ -24,7 +24,7 @@ struct KnownMatch: Hashable, Sendable {
     // A bad return value has no broker frame, so only the reason identifies it.
     let sites = [finding.signature.crashSite, finding.crash?.frame, finding.crash?.reason]
       .compactMap(\.self)
-    let fitting = (KnownBug.all + KnownBug.foundBySearch).filter { bug in
+    let fitting = KnownBug.labelled.filter { bug in
       guard bug.affects(version), bug.conditions.allSatisfy(holds) else { return false }
       if let site = bug.crashSite { return sites.contains { $0.contains(site) } }
       // Bindings are the same for all queue types.
@@ -58,7 +58,9 @@ struct KnownMatch: Hashable, Sendable {
       !explained.contains($0) && !implied.contains($0)
     }) {
       unexplained = "The violation of " + other
-    } else if finding.hasErrorWithoutCrash {
+    } else if finding.hasErrorWithoutCrash,
+      !explained.contains(Guarantee.noInternalErrors.rawValue)
+    {
       unexplained = "The violation of " + Guarantee.noInternalErrors.rawValue
     }
   }

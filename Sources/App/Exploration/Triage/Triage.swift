@@ -49,7 +49,8 @@ struct Triage {
       bug.conditions.allSatisfy { holds($0, for: queues, crash: finding.crash, by: onset) }
         && bug.signs.allSatisfy { evidence.shows($0, in: queues) }
         && allStalls(of: queues).allSatisfy(bug.mayCause)
-        && (bug.canBreakQueue || !evidence.hidesLoss(in: queues))
+        && (bug.canBreakQueue || bug.signs.contains(.mixedSettlements)
+          || !evidence.hidesLoss(in: queues))
         && !evidence.hasTracedLoss(in: queues)
         && !(bug.symptoms.contains(.atLeastOnce) && !bug.canBreakQueue
           && evidence.hasReordering(in: queues))
@@ -203,6 +204,18 @@ struct Triage {
       return queues.contains { queue in consumers.count { $0.queue == queue.id } > 32 }
     case .nodeWithoutReplica:
       return queues.allSatisfy { $0.groupSize > 0 && $0.groupSize < plan.cluster.nodes }
+    case .queueRestart:
+      return faults.contains {
+        $0.interruptsNode || $0.disconnectsPeers || [.transferLeader, .drain].contains($0)
+      }
+    case .singleMember: return queues.contains { $0.groupSize == 1 }
+    case .behaviours: return queues.contains { $0.usage != nil }
+    case .transactions: return queues.contains { !plan.transactionalPublishers(of: $0.id).isEmpty }
+    case .resubscriptions:
+      return queues.contains {
+        $0.usage?.behaviours.contains { $0.name == "resubscriptions" } == true
+      }
+    case .redeclares: return queues.contains { $0.usage?.redeclareInterval ?? .zero > .zero }
     case .crashReason(let text): return crash?.hasInReason(text) == true
     case .noCrash: return crash == nil
     case .stall(let symptoms): return !stalls(of: names).isDisjoint(with: symptoms)

@@ -1,0 +1,102 @@
+import Features
+import Harness
+import Operations
+
+extension KnownBug {
+  /// Found by generated workloads. They have no scenario; most have a script in docs/reports.
+  package static let foundByBehaviours = entries + cancelsDuringDelete
+
+  private static let entries = [
+    KnownBug(
+      scenario: "commit-after-reject",
+      title: "A transaction commits although a quorum queue has rejected its messages",
+      links: ["\(server)/issues/8966"], versions: "seen on 3.13.7, 4.2.5 and 4.3.6",
+      isCauseConfirmed: false,
+      cause: "The channel overwrites the failure of the transaction before it answers the commit.",
+      symptoms: [.atLeastOnce], conditions: [.transactions], signs: [.rejectedCommits]),
+    KnownBug(
+      scenario: "revive-skips-leader",
+      title: "A quorum queue with one member stays down after maintenance mode",
+      links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
+      cause: "Reviving a node restarts only the members of queues whose leader is elsewhere.",
+      symptoms: [.eventualDrain, .progress, .noInternalErrors, .queueLimits, .replicasAgree],
+      conditions: [.fault(.drain), .singleMember], signs: [.downSinceMaintenance]),
+    KnownBug(
+      scenario: "revive-skips-leader",
+      title: "A quorum queue with one member stays down after maintenance mode",
+      links: [], versions: "seen on 3.13.7", fixedIn: [4, 1], isCauseConfirmed: false,
+      cause: "Before 4.1, each attempt to consume from it also crashes a channel.",
+      symptoms: [.cleanLogs], crashSite: "rabbit_quorum_queue:consume",
+      conditions: [.fault(.drain), .singleMember, .crashReason("{badmatch,{error,")],
+      signs: [.downSinceMaintenance]),
+    KnownBug(
+      scenario: "waiting-under-same-tag",
+      title: "A single active consumer that reuses its tag gets messages twice, late or never",
+      links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
+      cause: "A waiting consumer's reply ignores the message ids of its cancelled predecessor.",
+      symptoms: [
+        .flaggedRedelivery, .noResurrection, .exclusiveHold, .channelOrder, .linearizableFIFO,
+        .linearizableBag, .eventualDrain, .noOrphans,
+      ],
+      conditions: [.singleActiveConsumer, .resubscriptions, .noCrash],
+      signs: [.resubscribedWithDeliveries]),
+    KnownBug(
+      scenario: "use-during-delete",
+      title: "A request to a quorum queue that is being deleted closes its connection",
+      links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
+      cause: "The queue's members stop before its record is removed, and channels find them gone.",
+      symptoms: [.noInternalErrors], conditions: [.redeclares], signs: [.errorsDuringDelete]),
+    duringDelete("publishes to", at: "rabbit_channel:deliver_to_queues", "{shutdown,delete}"),
+    duringDelete("consumes from", at: "rabbit_quorum_queue:consume", "{badmatch,{error,"),
+    KnownBug(
+      scenario: "stale-ack-tags", queueType: .mirrored,
+      title: "A multiple ack across a failover leaves messages unacked, and starves its consumer",
+      links: [], versions: "seen on 3.13.7", fixedIn: [4], isCauseConfirmed: true,
+      cause: "The new master stops returning credit at the first tag of the old one.",
+      symptoms: [.eventualDrain, .progress, .noOrphans, .replicasAgree],
+      conditions: [.behaviours, .leaderChange], signs: [.mixedSettlements]),
+    KnownBug(
+      scenario: "stale-ack-tags", queueType: .plain,
+      title: "A classic queue crashes if a consumer discards a delivery of its former process",
+      links: ["\(server)/pull/13926"], versions: "seen on 3.13.7, 4.2.5 and 4.3.6",
+      isCauseConfirmed: true,
+      cause: "After a restart or a failover, it looks up the old tag to dead-letter the message.",
+      symptoms: [.cleanLogs], crashSite: "rabbit_variable_queue:lookup_pending_ack",
+      conditions: [.queueRestart, .crashReason("badkey")]),
+    KnownBug(
+      scenario: "terminating-follower",
+      title: "A follower crashes while it waits to terminate after the deletion of its queue",
+      links: [], versions: "seen on 4.2.5", since: [4], isCauseConfirmed: false,
+      cause: "Inferred from logs.", symptoms: [.cleanLogs],
+      crashSite: "ra_server_proc:terminating_follower",
+      conditions: [.crashReason("no case clause matching {keep_state,")]),
+  ]
+
+  /// 4.3 moved the code to a function of its own.
+  private static let cancelsDuringDelete = ["handle_method", "cancel_consumer"].flatMap {
+    function in
+    ["noproc", "shutdown", "{shutdown,delete}"].map { error in
+      KnownBug(
+        scenario: "use-during-delete",
+        title: "A channel crashes if it cancels a consumer of a quorum queue that is being deleted",
+        links: [], versions: "seen on 4.2.5 and 4.3.6", isCauseConfirmed: false,
+        cause: "The channel does not expect the error of a member that has stopped.",
+        symptoms: [.cleanLogs], crashSite: "rabbit_channel:" + function,
+        conditions: [.crashReason("{case_clause,{error,\(error)}}")], signs: [.errorsDuringDelete])
+    }
+  }
+
+  /// Every bug that triage can match.
+  package static let labelled = all + foundBySearch + foundByBehaviours
+
+  private static func duringDelete(_ request: String, at site: String, _ reason: String) -> KnownBug
+  {
+    KnownBug(
+      scenario: "use-during-delete",
+      title: "A channel crashes if it \(request) a quorum queue that is being deleted",
+      links: [], versions: "seen on 3.13.7", fixedIn: [4, 1], isCauseConfirmed: false,
+      cause: "The channel does not expect the error of a member that has stopped.",
+      symptoms: [.cleanLogs], crashSite: site, conditions: [.crashReason(reason)],
+      signs: [.errorsDuringDelete])
+  }
+}

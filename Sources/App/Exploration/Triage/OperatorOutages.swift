@@ -1,0 +1,54 @@
+import Environment
+import Harness
+import Harness
+import Operations
+
+/// The periods in which an operator's action left a quorum queue without a running member.
+enum OperatorOutages {
+  /// Allows for errors in flight, and for the clock of a log.
+  private static let aftermath = Duration.seconds(2)
+
+  /// From each delete of a queue until shortly after its answer.
+  static func deletes(of queue: QueueID, in events: [TimedEvent]) -> [ClosedRange<Instant>] {
+    var periods: [ClosedRange<Instant>] = []
+    var start: Instant?
+    for timed in events {
+      guard case .broker(let seen) = timed.event, seen.queue == queue,
+        case .churn(let operation)? = seen.evidence, operation.byOperator?.action == .delete
+      else { continue }
+      if operation.stage == .invoke {
+        start = timed.at
+      } else if let start {
+        periods.append(start...timed.at + aftermath)
+      }
+    }
+    return periods
+  }
+
+  /// Whether all failures lie between the start of a node's maintenance and the end of its next
+  /// boot, and one of them follows the end of the maintenance. `log` is that node's.
+  static func outlastMaintenance(_ failures: [Instant], log: [(at: Instant, line: String)]) -> Bool
+  {
+    var outages: [(drained: Instant, revived: Instant?, booted: Instant?)] = []
+    for (at, line) in log {
+      let open = outages.indices.last.flatMap { outages[$0].booted == nil ? $0 : nil }
+      if let open {
+        if line.contains("being revived from maintenance"), outages[open].revived == nil {
+          outages[open].revived = at
+        }
+        if line.contains("Server startup complete") { outages[open].booted = at }
+      } else if line.contains("being put into maintenance") {
+        outages.append((at, nil, nil))
+      }
+    }
+    func isDown(at failure: Instant, isRevived: Bool) -> Bool {
+      outages.contains { drained, revived, booted in
+        let start = isRevived ? revived : drained.earlier(by: aftermath)
+        return start.map { $0 <= failure } == true
+          && booted.map { failure <= $0 + aftermath } != false
+      }
+    }
+    return failures.allSatisfy { isDown(at: $0, isRevived: false) }
+      && failures.contains { isDown(at: $0, isRevived: true) }
+  }
+}

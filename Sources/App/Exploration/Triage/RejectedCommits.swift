@@ -1,0 +1,91 @@
+import Environment
+import Harness
+import Judging
+import Operations
+import Workloads
+
+/// The sign of `commit-after-reject`: the lost messages of a quorum queue were committed in
+/// transactions, and their channels could have rejected them.
+struct RejectedCommits {
+  private static let guarantees: [Guarantee] = [.atLeastOnce, .queueLimits, .linearizableBag]
+
+  let history: History
+  let plan: TestPlan
+
+  /// Whether nacks in place of the commits would have been correct, and would leave no loss.
+  func explain(_ lost: Set<MessageID>, in queue: QueueID) -> Bool {
+    let transactional = plan.transactionalPublishers(of: queue)
+    guard !lost.isEmpty, lost.allSatisfy({ transactional.contains($0.client) }),
+      let events = nacking(lost, in: queue),
+      let judged = try? HistoryJudge.judge(
+        History(header: history.header, events: events), plan: plan),
+      let result = judged.run.queues.first(where: { $0.description.id == queue })
+    else { return false }
+    return result.finding(.queueLimits) != nil
+      && !Self.guarantees.contains { result.violates($0) && isChecked($0, in: result) }
+  }
+
+  private func isChecked(_ guarantee: Guarantee, in queue: QueueResult) -> Bool {
+    guarantee != .linearizableBag || queue.decides(guarantee)
+  }
+
+  /// The events with a nack for each lost message; nil if one was delivered or cannot have been
+  /// rejected. Without `reject-publish`, a channel rejects only until it has reached the queue.
+  private func nacking(_ lost: Set<MessageID>, in queue: QueueID) -> [TimedEvent]? {
+    let canBeFull = plan.queues.contains { $0.id == queue && $0.dropPolicy.rejectsPublishes }
+    var isLost: [OperationID: Bool] = [:]
+    var writes: [OperationID: Written] = [:]
+    var sequences: [SessionID: UInt64] = [:]
+    var registered: Set<SessionID> = []
+    var events: [TimedEvent] = []
+    for var timed in history.events {
+      switch timed.event {
+      case .invoked(let call) where call.queue == queue:
+        if case .publish(let id) = call.action { isLost[call.operation] = lost.contains(id) }
+      case .written(var write) where isLost[write.operation] != nil:
+        if isLost[write.operation] == true {
+          guard canBeFull || !registered.contains(write.session) else { return nil }
+          write.sequence = sequences[write.session, default: 0] + 1
+          sequences[write.session] = write.sequence
+          timed.event = .written(write)
+        }
+        writes[write.operation] = write
+      case .completed(let operation, .ok(.confirmed)):
+        guard let write = writes.removeValue(forKey: operation) else { break }
+        guard isLost[operation] == true else {
+          registered.insert(write.session)
+          break
+        }
+        let nack = ConfirmAnswer(
+          session: write.session, sequence: write.sequence, multiple: false, positive: false)
+        events.append(TimedEvent(at: timed.at, .answered(nack)))
+        timed.event = .completed(operation, .info(.nacked))
+      default:
+        if let receipt = timed.event.anyReceipt, lost.contains(receipt.message) { return nil }
+      }
+      events.append(timed)
+    }
+    return events
+  }
+}
+
+extension TestPlan {
+  func transactionalPublishers(of queue: QueueID) -> Set<ClientID> {
+    let own = (clients ?? []).filter {
+      $0.description.queue == queue && $0.description.role == .publisher
+        && $0.style?.mode == .transactional
+    }
+    return Set(own.map(\.description.id))
+  }
+}
+
+extension Event {
+  /// Of a delivery, or of a get that returned a message.
+  var anyReceipt: Receipt? {
+    switch self {
+    case .delivered(let delivery): delivery.receipt
+    case .completed(_, .ok(.message(let receipt))): receipt
+    default: nil
+    }
+  }
+}

@@ -1,0 +1,109 @@
+import Environment
+import Harness
+import Judging
+import Operations
+
+/// The sign of `waiting-under-same-tag`: a consumer subscribed again while the queue still knew its
+/// former subscription, so that channel and queue numbered its deliveries differently.
+struct Resubscriptions {
+  private struct Subscription {
+    let client: ClientID
+    let start: Instant
+    var end = Instant.never
+    /// Whether a delivery came with the answer, as one for the former subscription does.
+    var hasEarlyDelivery = false
+  }
+
+  private static let early = Duration.milliseconds(20)
+
+  /// Those that a channel delivered again after it had subscribed while it held them.
+  private(set) var repeated: Set<MessageID> = []
+  /// Those that were published during a subscription whose channel can have taken them for
+  /// duplicates. They arrive late or never.
+  private(set) var skipped: Set<MessageID> = []
+
+  init(of queue: QueueID, in events: [TimedEvent]) {
+    var calls: [OperationID: (action: Action, client: ClientID, at: Instant)] = [:]
+    var clients: [SessionID: ClientID] = [:]
+    var held: [ClientID: [Receipt]] = [:]
+    var carried: [ClientID: [Receipt]] = [:]
+    var cancelled: Set<ClientID> = []
+    var subscriptions: [Subscription] = []
+    var published: [(message: MessageID, from: Instant, to: Instant)] = []
+    func current(_ client: ClientID) -> Int? {
+      subscriptions.lastIndex { $0.client == client }.flatMap {
+        subscriptions[$0].end == .never ? $0 : nil
+      }
+    }
+    for timed in events {
+      switch timed.event {
+      case .sessionOpened(let opening):
+        let client = opening.client
+        (clients[opening.session], held[client], carried[client]) = (client, [], [])
+        cancelled.remove(client)
+        if let place = current(client) { subscriptions[place].end = timed.at }
+      case .invoked(let call) where call.queue == queue:
+        calls[call.operation] = (call.action, call.client, timed.at)
+        if case .consume = call.action { carried[call.client] = held[call.client] }
+      case .completed(let operation, .ok):
+        guard let (action, client, since) = calls.removeValue(forKey: operation) else { continue }
+        if case .publish(let message) = action { published.append((message, since, timed.at)) }
+        if action == .cancel {
+          cancelled.insert(client)
+          if let place = current(client) { subscriptions[place].end = timed.at }
+        }
+        if case .consume = action, cancelled.contains(client) {
+          subscriptions.append(Subscription(client: client, start: timed.at))
+        }
+      case .delivered(let delivery) where delivery.queue == queue:
+        let receipt = delivery.receipt
+        guard let client = clients[receipt.session] else { continue }
+        held[client, default: []].append(receipt)
+        guard let place = current(client) else { continue }
+        if carried[client, default: []].contains(where: receipt.repeats) {
+          repeated.insert(receipt.message)
+        } else if timed.at <= subscriptions[place].start + Self.early {
+          subscriptions[place].hasEarlyDelivery = true
+        }
+      case .settled(let settled):
+        guard let client = clients[settled.session] else { continue }
+        held[client]?.removeAll {
+          $0.tag == settled.tag || settled.multiple && $0.tag < settled.tag
+        }
+      default: break
+      }
+    }
+    let ahead = subscriptions.filter(\.hasEarlyDelivery)
+    skipped = Set(
+      published.filter { publish in
+        ahead.contains { $0.start <= publish.to && publish.from <= $0.end }
+      }.map(\.message))
+  }
+
+  /// Whether every violation of a queue is about one of these messages.
+  func explain(_ queue: QueueResult) -> Bool {
+    let missing = (queue.account?.missing ?? []).filter {
+      $0.placement == .unaccounted(.notDrained)
+    }
+    return queue.deciding.filter(queue.violates).allSatisfy { guarantee in
+      let messages = queue.finding(guarantee)?.witnesses.map(\.message) ?? []
+      func areAll(in explained: Set<MessageID>) -> Bool {
+        !messages.isEmpty && messages.allSatisfy { $0.map(explained.contains) == true }
+      }
+      switch guarantee {
+      case .flaggedRedelivery, .noResurrection, .exclusiveHold: return areAll(in: repeated)
+      case .channelOrder: return areAll(in: skipped)
+      case .linearizableFIFO, .linearizableBag: return areAll(in: repeated.union(skipped))
+      case .eventualDrain, .noOrphans:
+        return !missing.isEmpty && missing.allSatisfy { skipped.contains($0.message) }
+      default: return false
+      }
+    }
+  }
+}
+
+extension Receipt {
+  fileprivate func repeats(_ earlier: Receipt) -> Bool {
+    message == earlier.message && redelivered == earlier.redelivered
+  }
+}

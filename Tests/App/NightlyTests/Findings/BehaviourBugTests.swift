@@ -1,0 +1,219 @@
+import Environment
+import Harness
+import Judging
+import Operations
+import Testing
+
+@testable import Exploration
+
+/// The signs of the bugs that generated workloads found cover those bugs, and nothing beside them.
+@Suite struct BehaviourBugTests {
+  private static let queue = QueueID(0)
+
+  private func run(_ kind: QueueKind, _ settings: String) throws -> EditedRun {
+    try EditedRun(kind, "workload: {name: combined, set: {\(settings)}}\ntail: 20s\nsteps: []")
+  }
+
+  private func judge(_ run: EditedRun) throws -> QueueResult {
+    var plan = run.plan
+    plan.criteria.witnessLimit = .max
+    return try HistoryJudge.judge(run.history, plan: plan).run.queues[0]
+  }
+
+  private func areRejectedCommits(_ run: EditedRun) throws -> Bool {
+    let lost = Set(try judge(run).finding(.atLeastOnce)?.witnesses.compactMap(\.message) ?? [])
+    try #require(!lost.isEmpty)
+    return RejectedCommits(history: run.history, plan: run.plan).explain(lost, in: Self.queue)
+  }
+
+  /// Removes the last delivered message of a transactional or a confirming publisher.
+  private func loseOne(of run: inout EditedRun, isTransactional: Bool) throws {
+    let publishers = run.plan.transactionalPublishers(of: Self.queue)
+    let receipts = run.history.events.compactMap(\.event.anyReceipt)
+    let confirmed = confirmedMessages(in: run)
+    let lost = try #require(
+      receipts.last {
+        publishers.contains($0.message.client) == isTransactional && confirmed.contains($0.message)
+      })
+    run.history.events.removeAll { timed in
+      if case .settled(let settled) = timed.event {
+        return settled.session == lost.session && settled.tag == lost.tag
+      }
+      return timed.event.anyReceipt == lost
+    }
+  }
+
+  private func publishes(in run: EditedRun) -> [OperationID: MessageID] {
+    run.history.events.reduce(into: [:]) { found, timed in
+      if case .invoked(let call) = timed.event, case .publish(let message) = call.action {
+        found[call.operation] = message
+      }
+    }
+  }
+
+  private func confirmedMessages(in run: EditedRun) -> [MessageID] {
+    let messages = publishes(in: run)
+    return run.history.events.compactMap {
+      if case .completed(let operation, .ok(.confirmed)) = $0.event {
+        messages[operation]
+      } else {
+        nil
+      }
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func aCommitOfRejectedMessagesExplainsNoOtherLoss(losesAnother: Bool) throws {
+    var run = try run(
+      .quorum, "transactional-publishers: 3, reject-publish: 3, hold: 2s, prefetch: 1")
+    try loseOne(of: &run, isTransactional: true)
+    if losesAnother { try loseOne(of: &run, isTransactional: false) }
+    #expect(try areRejectedCommits(run) == !losesAnother)
+  }
+
+  @Test(arguments: ["", ", reject-publish: 100000"])
+  func aCommittedMessageThatAQueueWithRoomLosesIsUnexplained(limit: String) throws {
+    var run = try run(.quorum, "transactional-publishers: 3" + limit)
+    try loseOne(of: &run, isTransactional: true)
+    #expect(try !areRejectedCommits(run))
+  }
+
+  enum Leftover: CaseIterable {
+    case staleTags, noPromotion, tooMany, readyMessage, withLoss
+  }
+
+  @Test(arguments: Leftover.allCases)
+  func aMixedAckExplainsOnlyTheUnackedMessagesThatItCovers(leftover: Leftover) throws {
+    var run = try run(.mirrored, "multiple-acks: 500, hold: 300ms")
+    if leftover == .withLoss { run.lose(at: 15) }
+    for (index, timed) in run.history.events.enumerated() {
+      guard case .broker(var seen) = timed.event, seen.kind == .drained, var counts = seen.emptiness
+      else { continue }
+      counts.queues[0].unacknowledged = leftover == .tooMany ? 1_000 : 1
+      counts.queues[0].ready = leftover == .readyMessage ? 1 : 0
+      (seen.kind, seen.evidence) = (.undrained, .emptiness(counts))
+      run.history.events[index].event = .broker(seen)
+    }
+    let result = try judge(run)
+    try #require(result.violates(.eventualDrain))
+    let settlements = MixedSettlements(
+      of: Self.queue, in: run.history, promotions: leftover == .noPromotion ? [] : [run.time(5)])
+    #expect(settlements.explain(result, plan: run.plan) == (leftover == .staleTags))
+  }
+
+  /// A consumer receives message 0, and subscribes again at 20 ms. Message 1 follows at 100 ms.
+  private func resubscription(holds: Bool, then next: Receipt, at milliseconds: Int)
+    -> Resubscriptions
+  {
+    let (client, session) = (ClientID(0), SessionID(0))
+    func call(_ number: UInt32, _ action: Action, _ answer: Answer) -> [Event] {
+      let operation = OperationID(number)
+      let call = Invocation(operation: operation, client: client, queue: Self.queue, action: action)
+      return [.invoked(call), .completed(operation, .ok(answer))]
+    }
+    let ack = Settlement(session: session, tag: 1, multiple: false, kind: .ack)
+    let steps: [(Int, [Event])] = [
+      (0, [.sessionOpened(SessionOpening(session: session, client: client, node: NodeID(1)))]),
+      (1, [.delivered(Delivery(queue: Self.queue, receipt: receipt(0, tag: 1)))]),
+      (2, holds ? [] : [.settled(ack)]), (10, call(0, .cancel, .accepted)),
+      (20, call(1, .consume(prefetch: 1), .accepted)),
+      (milliseconds, [.delivered(Delivery(queue: Self.queue, receipt: next))]),
+      (100, call(2, .publish(receipt(1).message), .confirmed)),
+    ]
+    let events = steps.flatMap { time, events in
+      events.map { TimedEvent(at: .zero + .milliseconds(time), $0) }
+    }
+    return Resubscriptions(of: Self.queue, in: events)
+  }
+
+  private func receipt(_ number: UInt32, tag: UInt64 = 2) -> Receipt {
+    Receipt(
+      session: SessionID(0), tag: tag, message: MessageID(client: ClientID(1), sequence: number),
+      redelivered: false)
+  }
+
+  @Test(arguments: [true, false]) func aResubscriptionRepeatsOnlyWhatItsChannelHeld(holds: Bool) {
+    let found = resubscription(holds: holds, then: receipt(0), at: 90)
+    #expect(found.repeated == (holds ? [receipt(0).message] : []))
+  }
+
+  @Test(arguments: [(20, true), (90, false)])
+  func aResubscriptionSkipsOnlyAfterADeliveryInFlight(at: Int, skips: Bool) {
+    let found = resubscription(holds: false, then: receipt(7), at: at)
+    #expect(found.skipped == (skips ? [receipt(1).message] : []))
+  }
+
+  @Test func aResubscriptionExplainsNoLoss() throws {
+    var run = try run(.quorum, "resubscriptions: 1, single-active-consumer: 1")
+    run.lose(at: 5)
+    #expect(try !Resubscriptions(of: Self.queue, in: run.history.events).explain(judge(run)))
+  }
+
+  @Test func aDeleteCoversOnlyItsOwnQueueAndTime() {
+    let steps: [(OperatorAction, ChurnOperation.Stage)] = [
+      (.purge, .invoke), (.purge, .ok), (.delete, .invoke), (.delete, .ok),
+    ]
+    let events = steps.enumerated().map { second, step in
+      TimedEvent(
+        at: .zero + .seconds(second),
+        .broker(BrokerEvent(step.0, number: 0, stage: step.1, on: NodeID(1), of: Self.queue)))
+    }
+    #expect(
+      OperatorOutages.deletes(of: Self.queue, in: events) == [
+        Instant.zero + .seconds(2)...Instant.zero + .seconds(5)
+      ])
+    #expect(OperatorOutages.deletes(of: QueueID(1), in: events).isEmpty)
+  }
+
+  @Test(
+    arguments: [
+      ([25], true), ([12, 25, 41], true), ([12], false), ([5, 25], false), ([25, 50], false),
+      ([], false),
+    ] as [([Int], Bool)])
+  func maintenanceExplainsOnlyTheFailuresUntilTheNextBoot(seconds: [Int], isExplained: Bool) {
+    let log = [
+      (1, "Server startup complete; 0 plugins started."),
+      (10, "This node is being put into maintenance (drain) mode"),
+      (20, "This node is being revived from maintenance (drain) mode"),
+      (40, "Server startup complete; 0 plugins started."),
+    ].map { (at: Instant.zero + .seconds($0.0), line: $0.1) }
+    let failures = seconds.map { Instant.zero + .seconds($0) }
+    #expect(OperatorOutages.outlastMaintenance(failures, log: log) == isExplained)
+  }
+
+  private static let publish = """
+    {{case_clause, {error, {{shutdown,delete}, {gen_statem,call, [a]}}}}, \
+    [{rabbit_channel,deliver_to_queues,3, [{file,"a"}]}]}
+    """
+  private static let cancel = """
+    {{case_clause,{error,noproc}}, [{rabbit_channel,cancel_consumer,4, [{file,"a"}]}]}
+    """
+  private static let discard = """
+    {{badkey,357}, [{erlang,map_get, [357,#{}], [{error_info,#{module => erl_erts_errors}}]}, \
+    {rabbit_variable_queue,lookup_pending_ack,2, [{file,"a"}]}]}
+    """
+
+  @Test(
+    arguments: [
+      (publish, "3.13.7", ["use-during-delete"]), (publish, "4.2.5", []),
+      (publish.replacing("{shutdown,delete}", with: "badarg"), "3.13.7", []),
+      (cancel, "4.3.6", ["use-during-delete"]), (discard, "3.13.7", ["stale-ack-tags"]),
+      (discard, "4.3.6", ["stale-ack-tags"]),
+      (discard.replacing("badkey", with: "badmap"), "3.13.7", []),
+    ] as [(String, String, [String])])
+  func aCrashMatchesBySiteReasonAndVersion(error: String, version: String, bugs: [String]) throws {
+    let detail = "crash-report: 10:00:01.5 crasher: initial call: a:init/1 exception exit: " + error
+    let crash = try #require(
+      CrashReport(BrokerEvent(kind: .logged, node: NodeID(1), detail: detail), queues: []))
+    let matches = ["clean-logs", "at-least-once"].map { guarantee in
+      var finding = TrialFinding(FindingSignature(queueType: nil, guarantee: guarantee), detail: "")
+      finding.crash = crash
+      return KnownMatch(
+        finding, version: version,
+        holds: { if case .crashReason(let text) = $0 { crash.hasInReason(text) } else { true } },
+        explains: { $0.crashSite != nil })
+    }
+    #expect(matches[0].bugs.map(\.scenario) == bugs)
+    #expect(matches.map(\.isComplete) == [!bugs.isEmpty, false])
+  }
+}
