@@ -8,7 +8,8 @@ import contextlib
 import sys
 import threading
 import time
-from typing import Any, Callable
+from collections.abc import Callable
+from typing import Any
 
 import pika  # type: ignore[import]
 
