@@ -130,6 +130,7 @@ soak: test-build
 	scripts/soak/planted-bugs
 	scripts/soak/matrix
 	scripts/soak/oracle
+	scripts/soak/generated
 	scripts/soak/shrink
 	scripts/soak/bug-reports
 	scripts/soak/traces

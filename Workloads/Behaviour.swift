@@ -57,7 +57,7 @@ package struct Behaviour: Sendable {
 
     static func milliseconds(_ drawn: ClosedRange<Int64>) -> Values {
       Values(
-        allowed: 0...3_600_000_000_000, drawn: drawn, unit: 1_000_000, placeholder: "this time"
+        allowed: 0...3_600_000_000_000, drawn: drawn, unit: 1_000_000, placeholder: "T"
       ) {
         Duration.nanoseconds($0).written
       }

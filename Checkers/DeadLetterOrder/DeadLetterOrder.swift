@@ -53,7 +53,8 @@ package enum DeadLetterOrder: RecordChecker {
   }
 
   /// The discards that caused a dead letter, in their order. One that is lost with its session may
-  /// leave the message to a limit.
+  /// leave the message to a limit. A quorum queue flags a discarded message as redelivered in its
+  /// new queue, so the flag means nothing here.
   private static func discards(of queue: UsedQueue) -> [(discard: Hold, letter: Hold)] {
     let record = queue.record
     let mayDrop = queue.plan.dropPolicy.canDrop
@@ -61,7 +62,7 @@ package enum DeadLetterOrder: RecordChecker {
       let hold = record.holds[Int(number)]
       guard hold.end == .discarded, hold.isPushed, hold.message >= 0,
         record.messages[Int(hold.message)].last == number,
-        let letter = queue.deadLetter(of: hold.message), !letter.isFlagged,
+        let letter = queue.deadLetter(of: hold.message),
         letter.receivedAt >= hold.endedAt
       else { return nil }
       let lostAt = record.sessions[Int(hold.session)].lostAt ?? .max

@@ -108,7 +108,8 @@ struct DropLog: Sendable {
 
   init(_ record: HistoryRecord, faults: any DropFaults, under effects: FaultEffects) {
     disturbance = BrokerDisturbance(rules: record.criteria.rules)
-    (self.faults, self.effects, witnessed) = (faults, effects, Set(record.witnessedDrops.keys))  // order-free: a set
+    (self.faults, self.effects) = (faults, effects)
+    witnessed = Set(record.witnessedDrops.keys)  // order-free: a set
     queues = record.queues.map { QueueExposure(hasWitness: $0.hasDropWitness) }
     let late = Dictionary(record.lateConfirms.map { ($0.message, $0.at.nanoseconds) }) { $1 }
     for message in record.messages { add(message, confirmedLateAt: late[message.message], record) }

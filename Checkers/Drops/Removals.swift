@@ -7,8 +7,8 @@ import Record
 /// nanoseconds.
 ///
 /// - An answered purge explains as many messages as it counted, among those that were published
-///   before its answer and that no consumer had discarded. An indeterminate one explains any number,
-///   and so does one that a failure reached, since a channel may then have repeated it.
+///   before its answer and that no consumer had discarded. An indeterminate one explains any
+///   number, and so does one that a failure reached, since a channel may then have repeated it.
 /// - A delete explains the messages that were published before the queue was declared again, unless
 ///   they had left the queue long before.
 struct Removals {
@@ -46,7 +46,10 @@ struct Removals {
             exemption: .purged, from: operation.invokedAt, until: until,
             count: isCounted ? operation.removed : nil))
       } else if operation.action == .delete {
-        let declared = operations[number...].first { $0.action == .declare && $0.stage == .ok }
+        // An operator repeats a declaration that a fault may have undone.
+        let declared = operations[(number + 1)...].prefix { $0.action == .declare }.last {
+          $0.stage == .ok
+        }
         all.append(
           Removal(
             exemption: .deletedQueue, from: operation.invokedAt,
@@ -85,8 +88,10 @@ struct Removals {
     let isReturned =
       returnedAt - Self.transit <= purge.until
       || disturbances.occur(between: copy.lastSeenAt, and: purge.until)
-    // A discard that is lost with its session leaves the message in the queue.
-    if let finish = copy.finish {
+    // A discard that is lost, with its session or in a failure, leaves the message in the queue.
+    if let finish = copy.finish,
+      !disturbances.occur(between: copy.lastSeenAt, and: finish.endedAt + Self.transit)
+    {
       return record.sessions[Int(finish.session)].isLost && finish.endedAt <= purge.until
         && purge.from <= finish.endedAt + Self.transit
     }

@@ -25,7 +25,7 @@ import Workloads
   @Test(arguments: 1...20 as ClosedRange<UInt64>)
   func aDrawIsSmallCompatibleAndHasWhatItNeeds(seed: UInt64) {
     for drawn in draws(seed: seed, count: 30) {
-      #expect((3...9).contains(drawn.count))
+      #expect((4...10).contains(drawn.count))
       for one in drawn {
         #expect(drawn.allSatisfy { one.conflict(with: $0) == nil })
         #expect(one.need.map(drawn.flatMap(\.traits).contains) ?? true, "\(drawn.map(\.name))")
@@ -36,7 +36,7 @@ import Workloads
   /// Independent draws of this size would repeat about a quarter of their pairs.
   @Test(arguments: 1...5 as ClosedRange<UInt64>)
   func drawsPreferNewPairs(seed: UInt64) {
-    let pairs = draws(seed: seed, count: 64).flatMap { drawn in
+    let pairs = draws(seed: seed, count: 40).flatMap { drawn in
       drawn.flatMap { one in drawn.filter { one.name < $0.name }.map { [one.name, $0.name] } }
     }
     #expect(Set(pairs).count * 100 >= pairs.count * 85)

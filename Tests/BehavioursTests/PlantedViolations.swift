@@ -229,7 +229,10 @@ extension PlantedViolation {
     let (first, second) = (run.publish(), run.publish())
     for message in [first, second] { run.story.deliver(message) }
     run.story.settle(second, .discard, multiple: true)
-    if isPlanted { run.process(second, first, by: 4) } else { run.process(first, second, by: 4) }
+    // RabbitMQ's quorum queues flag these.
+    for letter in isPlanted ? [second, first] : [first, second] {
+      run.process(letter, by: 4, redelivered: true)
+    }
   }
 
   static let letterWithoutCause = Self("a message is dead-lettered without cause", .queueLimits) {

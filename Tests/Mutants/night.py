@@ -15,7 +15,7 @@ from typing import Any
 @dataclass(frozen=True)
 class Cell:
     id: str
-    # Such as `failovers` or `failovers-workload-generated-queues-8`.
+    # Such as `failovers` or `failovers-workload-generated-queues-12`.
     name: str
     scenario: str
 

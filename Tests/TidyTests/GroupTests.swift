@@ -47,7 +47,8 @@ struct GroupTests {
     let others = [
       "Examples/PromptDelivery/Tests/PromptDeliveryKitTests",
       "Tests/App/ClusterTests", "Tests/App/CommandLineTests", "Tests/App/LiarTests",
-      "Tests/App/OracleTests", "Tests/App/PipelineTests", "Tests/RabbitMQTests", "Tests/TidyTests",
+      "Tests/App/OracleTests", "Tests/App/PipelineTests", "Tests/BehavioursTests",
+      "Tests/RabbitMQTests", "Tests/TidyTests",
       "Tests/TutorialTests",
     ]
     let mirrors = Manifest.own.targets.map { "Tests/\($0.path.trimmingPrefix("Sources/"))Tests" }

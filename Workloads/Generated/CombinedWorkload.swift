@@ -11,8 +11,8 @@ package struct CombinedWorkload: Workload {
   package static let name = "combined"
   package static let summary = "exactly the behaviours that are set, as generated draws them"
   package static let parameters = baseParameters + Behaviour.all.map(\.parameter)
-  /// A limit may reject most publishes.
-  package static let minimumConfirmed = 20
+  /// The lowest length limit. Until a late consumer starts, further publishes may be rejected.
+  package static let minimumConfirmed = 2
 
   static let lifetime = WorkloadParameter(
     "lifetime-ns", 1_000_000_000, in: 1_000_000...3_600_000_000_000,
@@ -60,6 +60,7 @@ package struct CombinedWorkload: Workload {
       combination.habits.stall = max(combination.habits.stall, backlog.stall)
       combination.prefetch = min(combination.prefetch, backlog.prefetch)
     }
+    combination.usage.stall = combination.habits.stall
     if combination.consumerStyle != SessionStyle() { combination.usage.needsOwnClient = true }
     combination.usage.behaviours = behaviours.map { behaviour, value in
       QueueUsage.Entry(

@@ -30,11 +30,11 @@ package struct GeneratedWorkload: Workload {
 /// Each has a few behaviours, because leaving most out lets the rest go deep. It prefers the pairs
 /// of behaviours that earlier combinations lack.
 package struct CombinationDraws {
-  private static let sizes: ClosedRange<Int64> = 3...6
+  private static let sizes: ClosedRange<Int64> = 4...8
   /// The base parameters that are drawn too, each in two of three combinations.
   private static let dials: [(name: String, values: Behaviour.Values)] = [
     ("publish-interval-ns", .milliseconds(100...400)), ("prefetch", .count(1...100, atMost: 100)),
-    ("hold-ns", .milliseconds(2...1_000)),
+    ("hold-ns", .milliseconds(2...1_000)), ("payload-max-bytes", .kibibytes(1...32)),
     (CombinedWorkload.lifetime.name, .milliseconds(20...3_000)),
   ]
   private static let all = Behaviour.all

@@ -1,4 +1,5 @@
 import Configurations
+import Environment
 package import Harness
 import Operations
 import YAMLDocuments
@@ -9,6 +10,8 @@ extension SystemCapabilities {
   package func refusals(ofSettingsIn plan: TestPlan) -> [PlanRefusal] {
     let found = [
       refusal(ofApplicationIn: plan), Self.refusal(ofUnsafeSettingsIn: plan),
+      plan.queues.contains { $0.usage?.policyInterval ?? .zero > .zero }
+        ? refusal(of: .policyChanges) : nil,
       refusal(ofNodeSettingsIn: plan), refusal(ofPoliciesIn: plan), refusal(ofArgumentsIn: plan),
       refusal(ofExchangesIn: plan), refusal(ofDeliveryLimitsIn: plan),
     ]

@@ -69,9 +69,9 @@ extension SystemCapabilities {
   private func refusals(ofClientsIn plan: TestPlan) -> [PlanRefusal] {
     var needs: [Capability] = []
     if plan.queueDescriptions.contains(where: \.isRoutingTemplate) { needs.append(.routing) }
-    let usages = plan.queues.compactMap(\.usage)
-    if usages.contains(where: \.needsOwnClient) { needs.append(.variedMethods) }
-    if usages.contains(where: { $0.policyInterval > .zero }) { needs.append(.policyChanges) }
+    if plan.queues.contains(where: { $0.usage?.needsOwnClient == true }) {
+      needs.append(.variedMethods)
+    }
     // Building the clients is expensive, so only a system that lacks the capability does it.
     if !supports(.sharedConnections),
       plan.clients?.contains(where: { $0.connectionOwner != nil }) == true

@@ -31,6 +31,7 @@ struct QueueOperator: Sendable {
   private let queue: QueuePlan
   private let usage: QueueUsage
   private var draws: SeededGenerator
+  private var began = Instant.zero
   private var actions = 0
   private var policyChanges = 0
 
@@ -71,7 +72,7 @@ struct QueueOperator: Sendable {
   }
 
   private mutating func run(until end: LoadEnd) async throws {
-    let began = clock.now()
+    began = clock.now()
     var due: [(duty: Duty, at: Instant)] = []
     for duty in Duty.allCases where interval(of: duty) > .zero { due.append((duty, next(duty))) }
     while !end.isReached.withLock({ $0 }),
@@ -101,9 +102,19 @@ struct QueueOperator: Sendable {
     }
   }
 
+  /// An action matters most while messages wait, so three in four are put off until consumers have
+  /// nearly ended a stall. A policy is set at any time, so that it is in force by then.
   private mutating func next(_ duty: Duty) -> Instant {
-    let mean = interval(of: duty).nanoseconds
-    return clock.now() + .nanoseconds(draws.draw(in: mean / 2...mean + mean / 2))
+    let (mean, stall) = (interval(of: duty).nanoseconds, usage.stall.nanoseconds)
+    let due = clock.now() + .nanoseconds(draws.draw(in: mean / 2...mean + mean / 2))
+    guard stall > 0, duty != .changePolicy || nextPolicyAction != .setPolicy, draws.index(of: 4) > 0
+    else { return due }
+    let stallEnd = began + usage.stall * Int(((due - began).nanoseconds / (2 * stall) + 1) * 2)
+    return max(due, stallEnd + .nanoseconds(-draws.draw(in: stall / 10...stall / 4)))
+  }
+
+  private var nextPolicyAction: OperatorAction {
+    Self.policyActions[policyChanges % Self.policyActions.count]
   }
 
   private var isCalm: Bool {
@@ -113,7 +124,9 @@ struct QueueOperator: Sendable {
       && clock.now() - lastFault >= Self.settlingTime
   }
 
-  /// Repeats the declaration until it succeeds, since the delete may have taken effect.
+  /// Repeats the declaration until it succeeds, since the delete may have taken effect. If a fault
+  /// begins meanwhile, it must succeed afterwards: a node that is cut off may answer for the old
+  /// queue.
   private mutating func redeclare() async throws {
     try await send(.delete, .delete(OperationID(0), queue: queue.name))
     try await clock.sleep(for: .milliseconds(draws.index(of: 2) * draws.index(of: 1_000)))
@@ -123,7 +136,9 @@ struct QueueOperator: Sendable {
     let command = SessionCommand.declare(OperationID(0), queue: declared, deadLetters: target)
     let deadline = Deadline(after: plan.deadlines.recovery, from: clock.now())
     var node = plan.group(of: queue.id).leader
-    while try await send(.declare, command, on: node) != .ok, !deadline.hasPassed(at: clock.now()) {
+    while !deadline.hasPassed(at: clock.now()) {
+      let wasCalm = isCalm
+      if try await send(.declare, command, on: node) == .ok, wasCalm, isCalm { return }
       try await clock.sleep(for: .seconds(1))
       node = anyNode()
     }
@@ -131,7 +146,7 @@ struct QueueOperator: Sendable {
 
   private mutating func changePolicy() async {
     guard let system = executor.system as? any PolicyChanges else { return }
-    let action = Self.policyActions[policyChanges % Self.policyActions.count]
+    let action = nextPolicyAction
     let node = plan.nodes[0]
     record(action, .invoke, on: node)
     do {

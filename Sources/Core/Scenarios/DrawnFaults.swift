@@ -4,8 +4,8 @@ import Operations
 
 /// The steps of `draw-faults`: episodes of different kinds, with a calm period before each.
 ///
-/// They do not depend on the workload, and use only faults that the embedded broker has too. All are
-/// optional, so a step that does not apply when it is due is skipped.
+/// They do not depend on the workload, and use only faults that the embedded broker has too. All
+/// are optional, so a step that does not apply when it is due is skipped.
 struct DrawnFaults {
   private enum Episode: CaseIterable {
     case kill, killMajority, restart, partition, lostLink, pause, slowLinks, lostClients

@@ -3,7 +3,7 @@ import Harness
 extension Behaviour {
   /// Only the consumers of the last node are owed messages; the others may get none.
   static let consumerPriorities = Behaviour(
-    "consumer-priorities", "the consumers of each node have another priority", sign: .deliveries
+    "consumer-priorities", "consumers have priorities, which differ by node", sign: .deliveries
   ) { _, combination in
     combination.usage.ranksConsumers = true
   }

@@ -5,7 +5,7 @@ extension Behaviour {
   static let policyChanges = Behaviour(
     "policy-changes-ns",
     "about every #, an operator changes, removes or sets the policy with the limits",
-    values: .milliseconds(2_500...5_000), sign: .policyChanges, traits: [.policy], needs: .limit
+    values: .milliseconds(1_500...4_000), sign: .policyChanges, traits: [.policy], needs: .limit
   ) { interval, combination in
     combination.limitLayer = .policy
     combination.usage.policyInterval = .nanoseconds(interval)

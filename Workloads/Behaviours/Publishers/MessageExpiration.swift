@@ -1,7 +1,7 @@
 import Harness
 
 extension Behaviour {
-  /// Those messages may be dropped after that time, and must not be delivered later. The others stay.
+  /// Those may be dropped after that time, and must not be delivered later. The others must stay.
   static let messageExpiration = Behaviour(
     "message-expiration-ns", "half of the messages expire after #",
     values: .milliseconds(20...1_200), sign: .drops, traits: [.backlog]

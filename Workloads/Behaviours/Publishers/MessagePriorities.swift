@@ -2,7 +2,8 @@ import Harness
 import Operations
 
 extension Behaviour {
-  /// A message may overtake one of a lower priority, so `priority-order` replaces `linearizable-fifo`.
+  /// A message may overtake one of a lower priority, so `priority-order` replaces
+  /// `linearizable-fifo`.
   static let messagePriorities = Behaviour(
     "message-priorities", "messages have # priorities",
     values: .count(2...3, atMost: Int64(MessageMarks.maxPriorities)), sign: .deliveries,

@@ -1,7 +1,8 @@
 import Harness
 
 extension Behaviour {
-  /// A quarter of the closes do not wait for the confirms, which leaves those publishes indeterminate.
+  /// A quarter of the closes do not wait for the confirms, which leaves those publishes
+  /// indeterminate.
   static let shortLivedPublishers = Behaviour(
     "short-lived-publishers",
     "publishers close their channel or connection, or drop it, after up to # messages",

@@ -1,7 +1,8 @@
 import Harness
 
 extension Behaviour {
-  /// An answered commit counts as a confirm. A message that was rolled back must never be delivered.
+  /// An answered commit counts as a confirm. A message that was rolled back must never be
+  /// delivered.
   static let transactionalPublishers = Behaviour(
     "transactional-publishers",
     "further publishers commit or roll back transactions of up to # messages",

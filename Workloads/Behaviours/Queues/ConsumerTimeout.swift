@@ -9,7 +9,7 @@ extension Behaviour {
     values: .milliseconds(3_000...6_000), sign: .consumerTimeouts,
     traits: [.manualAcks, .consumerCloses]
   ) { timeout, combination in
-    combination.habits.hoarded = max(10, combination.habits.hoarded)
+    combination.habits.hoarded = max(20, combination.habits.hoarded)
     combination.consumerEdits.append { $0.closesChannelWhenCancelled = true }
     combination.queueEdits.append { queue in
       guard queue.kind != .plain else { return }

@@ -2,7 +2,8 @@ import Harness
 import Operations
 
 extension Behaviour {
-  /// Most clients then use a node without a replica. The queue is unavailable while its node is down.
+  /// Most clients then use a node without a replica. The queue is unavailable while its node is
+  /// down.
   static let singleReplica = Behaviour(
     "single-replica", "a quorum queue has one member", sign: .deliveries
   ) { _, combination in

@@ -35,7 +35,7 @@ extension NightlyFile {
       workload: [null, generated]
       # exclude and include work as in GitHub Actions.
       exclude: [{scenario: [split-brain, generated], workload: generated}]
-      include: [{workload: generated, queues: 8}]
+      include: [{workload: generated, queues: 12}]
       # rabbitmq: [3.13.7, 4.3.6]        # from stoat rabbitmq list (default: the system's)
       # resend: [true, false]            # flags take true or false
       # set: {prefetch: [1, 100]}        # workload parameters

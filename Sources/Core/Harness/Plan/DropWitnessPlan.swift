@@ -37,8 +37,8 @@ package struct DropWitnessPlan: Sendable {
   }
 
   /// RabbitMQ replicates a drop at the length limit differently when it dead-letters, which hides a
-  /// crash of the mirrors. A queue whose user dead-letters anyway keeps its witness, and so does one
-  /// with behaviours, whose drops `queue-limits` judges.
+  /// crash of the mirrors. A queue whose user dead-letters anyway keeps its witness, and so does
+  /// one with behaviours, whose drops `queue-limits` judges.
   package mutating func omitMirroredLengthLimits() {
     for queue in plan.queues where queue.kind == .mirrored && queue.dropPolicy.dropsHead {
       let exchange =

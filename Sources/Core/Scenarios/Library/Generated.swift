@@ -1,7 +1,7 @@
 extension ScenarioLibrary {
   static let generated = """
     name: generated
-    summary: Draw a few behaviours for each queue, and three kinds of fault with calm periods between.
+    summary: Draw a few behaviours for each queue, and three faults with calm periods between.
     include-mirrored: true
     workload: generated
     queues: 8

@@ -45,13 +45,14 @@ struct MatrixRow: Sendable {
 }
 
 extension MatrixRow {
+  private static let unneeded: [Exemption] = [
+    .consumerFailover, .metadataPartition, .manualRecovery, .expectation,
+  ]
+
   /// The switch has no default, so that an exemption cannot be added without its row.
   init?(_ exemption: Exemption) {
     self.init(name: exemption.rawValue)
-    let unneeded: [Exemption] = [
-      .consumerFailover, .metadataPartition, .manualRecovery, .expectation,
-    ]
-    applies = unneeded.contains(exemption) ? nil : exemption
+    applies = Self.unneeded.contains(exemption) ? nil : exemption
     let slow = "{name: queue, set: {hold: 200ms, prefetch: 2}}"
     switch exemption {
     case .messageTTL: (workload, settings) = (slow, "queue-args: {x-message-ttl: 1000}")

@@ -3,10 +3,12 @@ import Environment
 /// A publisher that sends a few messages, ends that round with a close or a commit, and begins
 /// again. Round k is a function of the seed and k.
 package struct PublishRounds: Hashable, Sendable {
+  /// How a round ends.
   package enum Ending: Hashable, Sendable {
     case closeChannel, closeConnection, dropConnection, commit, rollback
   }
 
+  /// The random choices for one round.
   package struct Round: Hashable, Sendable {
     package var messages: Int
     package var ending: Ending

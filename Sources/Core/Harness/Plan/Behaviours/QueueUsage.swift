@@ -30,6 +30,8 @@ package struct QueueUsage: Hashable, Sendable, JSONRecord {
   package var ranksConsumers = false
   /// Whether the clients use methods or flags that only Stoat's own AMQP client has.
   package var needsOwnClient = false
+  /// Consumers work for this long, stall for as long, and so on; zero if they never stall.
+  package var stall = Duration.zero
   /// The mean pauses between an operator's actions; zero for none.
   package var purgeInterval = Duration.zero
   package var redeclareInterval = Duration.zero
@@ -52,6 +54,7 @@ package struct QueueUsage: Hashable, Sendable, JSONRecord {
     usage.marks.expiration = try field("expiration_ns", \.marks.expiration, time, omitting: .zero)
     usage.ranksConsumers = try field("ranks_consumers", \.ranksConsumers, .bool, omitting: false)
     usage.needsOwnClient = try field("needs_own_client", \.needsOwnClient, .bool, omitting: false)
+    usage.stall = try field("stall_ns", \.stall, time, omitting: .zero)
     usage.purgeInterval = try field("purge_ns", \.purgeInterval, time, omitting: .zero)
     usage.redeclareInterval = try field("redeclare_ns", \.redeclareInterval, time, omitting: .zero)
     usage.policyInterval = try field("policy_change_ns", \.policyInterval, time, omitting: .zero)

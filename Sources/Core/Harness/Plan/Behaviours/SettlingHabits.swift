@@ -13,6 +13,7 @@ package struct SettlingHabits: Hashable, Sendable {
     case recover
   }
 
+  /// The random choices for one delivery.
   package struct Handling: Hashable, Sendable {
     /// How much longer than usual the delivery is held.
     package var delay: Duration
@@ -24,7 +25,7 @@ package struct SettlingHabits: Hashable, Sendable {
   private static let stream: UInt64 = 0x7365_7474
 
   package var seed: UInt64
-  /// The consumer settles nothing for this long, then works for as long, and so on.
+  /// The consumer works for this long, then settles nothing for as long, and so on.
   package var stall = Duration.zero
   /// Each delivery is held up to this much longer, so that settlements overtake each other.
   package var jitter = Duration.zero
