@@ -24,6 +24,7 @@ import Testing
         "availability", "log-patterns", "redelivery", "replica-agreement", "promotion",
         "orphans", "single-active", "queue-lifecycle", "cluster-recovery", "progress",
         "stream-log", "binding-routes", "replica-traces", "disk-space", "internal-errors",
+        "limits", "dead-letter-order", "priority-order", "final-removal", "behaviours",
       ])
     let found = try CheckerSuite.choices(named: ["availability", "ledger", "ledger"])
     #expect(found.map(\.name) == ["availability", "ledger"])

@@ -179,6 +179,7 @@ import Testing
       let judged = history.header.queues.map { queue in
         Guarantee.allCases.count {
           $0.applies(to: queue) && ![.stateMachineSafety, .diskReclaimed].contains($0)
+            && !Story.guaranteesOfBehaviours.contains($0)
         }
       }
       #expect(

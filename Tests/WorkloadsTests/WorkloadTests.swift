@@ -141,7 +141,8 @@ import Testing
     let usual: [Guarantee] = [.atLeastOnce, .integrity, .confirmProtocol, .eventualDrain]
     let always: [Guarantee] = [.deliveryProtocol]
     let marks: [Guarantee] = [.flaggedRedelivery, .noResurrection, .channelOrder]
-    for workload in WorkloadCatalogue.all where workload.name != DeadLetterWorkload.name {
+    let others = [DeadLetterWorkload.name, GeneratedWorkload.name, CombinedWorkload.name]
+    for workload in WorkloadCatalogue.all where !others.contains(workload.name) {
       let polls = [LinearizableWorkload.name, PushPollWorkload.name].contains(workload.name)
       let calm: [Guarantee] =
         [.exclusiveHold, .prefetch] + (polls ? [.linearizableFIFO, .linearizableBag] : [])

@@ -11,8 +11,9 @@ struct DrainDeadline {
 
   init(_ plan: TestPlan, from start: Instant) {
     self.start = start
-    planned = plan.deadlines.drain
-    processingTime = LivenessPlan(plan).processingTime
+    let liveness = LivenessPlan(plan)
+    planned = max(plan.deadlines.drain, liveness.deadLetterRetryDeadline)
+    processingTime = liveness.processingTime
     deadline = Deadline(after: planned, from: start)
   }
 

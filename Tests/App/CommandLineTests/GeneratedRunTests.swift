@@ -52,9 +52,9 @@ import Testing
   }
 
   @Test func whatAFailedQueueLeavesUndecidedDoesNotVoidOtherGroups() async throws {
-    _ = try await stoat(Self.compare + " --plant-bug M1")
+    _ = try await stoat(Self.compare + " --queues 1 --plant-bug M1")
     let failed = try ResultsFile.read(text(of: "runs/latest/results.json"))
-    _ = try await stoat(Self.compare)
+    _ = try await stoat(Self.compare + " --queues 1")
     let passed = try ResultsFile.read(text(of: "runs/latest/results.json"))
     for (var result, isConclusive) in [(failed, true), (passed, false)] {
       let place = try #require(

@@ -17,12 +17,13 @@ import Testing
     for scenario in ScenarioLibrary.all {
       let kinds = ScenarioFile.defaultKinds(
         of: scenario, available: QueueKind.defaults, optIn: system.traits.optInTypes)
-      #expect(kinds.contains(.plain) && kinds.contains(.quorum))
+      #expect(kinds.contains(.quorum))
+      #expect(kinds.contains(.plain) || scenario.name == "generated", "\(scenario.name)")
       if kinds.contains(.mirrored) { mirrored.append(scenario.name) }
     }
     let expected = [
       "split-brain", "late-mirror", "transfer-leader", "mirrors-under-load", "named-mirrors",
-      "failovers",
+      "failovers", "generated",
     ]
     #expect(mirrored == expected)
   }

@@ -29,6 +29,18 @@ import YAMLDocuments
     #expect(control.queues.allSatisfy { !$0.required.contains(.clusterRecovers) })
   }
 
+  @Test func aDrainWaitsForRetriesOnlyIfADeadLetterQueueRejects() throws {
+    var plan = try options(requiring: "progress").plan()
+    plan.queues[1].options.deadLetters = plan.queues[0].id
+    plan.queues[1].options.deadLettersSurely = true
+    plan.queues[0].options.arguments["x-max-length"] = .integer(38)
+    #expect(LivenessPlan(plan).deadLetterRetryDeadline == .zero)
+    plan.queues[0].options.arguments["x-overflow"] = .string("reject-publish")
+    #expect(LivenessPlan(plan).deadLetterRetryDeadline == .seconds(33))
+    plan.queues[1].options.deadLettersSurely = false
+    #expect(LivenessPlan(plan).deadLetterRetryDeadline == .zero)
+  }
+
   @Test(arguments: ["progres", "steam:progress"]) func anUnknownNameIsRefused(name: String) {
     #expect(throws: DocumentError.self) { try options(requiring: name) }
   }

@@ -33,6 +33,7 @@ import Testing
     read.offset = 0
     for event: Event in [
       .broker(BrokerEvent(kind: .queueOperation, evidence: .churn(bind))),
+      .broker(BrokerEvent(.purge, number: 0, stage: .ok, on: NodeID(0), of: QueueID(0))),
       .delivered(Delivery(queue: QueueID(0), receipt: read)),
     ] {
       history.events.insert(TimedEvent(at: history.events[0].at, event), at: 0)

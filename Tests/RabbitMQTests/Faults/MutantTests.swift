@@ -3,12 +3,11 @@ import TestNeeds
 import TestSupport
 import Testing
 
-@Suite(
-  .needs(.rabbitMQ),
-  .enabled(
-    if: LocalHost().isDirectory(TestedRabbitMQ.home(of: "4.2.5")),
-    "needs RabbitMQ 4.2.5, which make test-all installs with micromamba"))
-struct MutantTests {
+private let needsMutatedVersion = ConditionTrait.enabled(
+  if: LocalHost().isDirectory(TestedRabbitMQ.home(of: "4.2.5")),
+  "needs RabbitMQ 4.2.5, which make test-all installs with micromamba")
+
+@Suite(.needs(.rabbitMQ), needsMutatedVersion) struct MutantTests {
   /// The seed draws cancels, resubscriptions, discards and dead letters; after a change to the
   /// behaviours, another may be needed. One miss is allowed, since a catch depends on timing.
   @Test func aGeneratedCellCatchesBugsThatRabbitMQHad() async throws {

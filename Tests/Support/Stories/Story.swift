@@ -47,9 +47,13 @@ struct Story {
   }
   /// What they can judge of the queues of `header`.
   static let guarantees = Guarantee.allCases.filter { guarantee in
-    guarantee.applies(to: header.queues[0])
+    guarantee.applies(to: header.queues[0]) && !guaranteesOfBehaviours.contains(guarantee)
       && checkers.contains { $0.guarantees.contains(guarantee) }
   }
+  /// These are judged only for queues whose plan has behaviours.
+  static let guaranteesOfBehaviours: [Guarantee] = [
+    .queueLimits, .deadLetterOrder, .priorityOrder, .finalRemoval,
+  ]
   static let criteria = Criteria(minimumConfirmed: 0, unavailabilityBound: .seconds(5))
   /// The same with a policy for what is given back.
   static func criteria(_ policy: RequeuePolicy) -> Criteria {

@@ -70,6 +70,14 @@ extension KnownBug {
       cause: "Inferred from logs.", symptoms: [.cleanLogs],
       crashSite: "ra_server_proc:terminating_follower",
       conditions: [.crashReason("no case clause matching {keep_state,")]),
+    KnownBug(
+      scenario: "rewritten-wal-batch",
+      title: "Ra's log writer crashes if a replica writes an earlier index in the same batch",
+      links: ["https://github.com/rabbitmq/ra/commit/63d04c99"], versions: "seen on 4.2.5",
+      since: [4], fixedIn: [4, 3], isCauseConfirmed: false,
+      cause: "Inferred from logs: a deposed leader sends entries again after a gap in its writes.",
+      symptoms: [.cleanLogs], crashSite: "ra_range:extend",
+      conditions: [.crashReason("{cannot_extend,")]),
   ]
 
   /// 4.3 moved the code to a function of its own.

@@ -70,6 +70,16 @@ package struct LivenessPlan: Hashable, Sendable {
     min(.seconds(10), length / 4)
   }
 
+  /// How long a quorum queue may keep a dead letter that a full queue rejected; zero if none can be
+  /// rejected. Every three net ticks, it repeats those that it last sent three net ticks before.
+  package var deadLetterRetryDeadline: Duration {
+    let full = queues.filter(\.dropPolicy.rejectsPublishes).map(\.id)
+    let retries = queues.contains { queue in
+      queue.options.deadLettersSurely && full.contains { $0 == queue.options.deadLetters }
+    }
+    return retries ? cluster.netTick * 6 + Self.margin : .zero
+  }
+
   /// How long running nodes may stay partitioned after the last fault.
   package var partitionDeadline: Duration { cluster.netTick * 4 + .seconds(20) }
 
