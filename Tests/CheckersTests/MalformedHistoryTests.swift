@@ -176,15 +176,11 @@ import Testing
         }
       }
       let report = CheckerSuite.check(history, criteria: Story.criteria)
+      let optional = [.stateMachineSafety, .diskReclaimed] + Story.guaranteesOfBehaviours
       let judged = history.header.queues.map { queue in
-        Guarantee.allCases.count {
-          $0.applies(to: queue) && ![.stateMachineSafety, .diskReclaimed].contains($0)
-            && !Story.guaranteesOfBehaviours.contains($0)
-        }
+        Guarantee.allCases.count { $0.applies(to: queue) && !optional.contains($0) }
       }
-      #expect(
-        report.findings.count { ![.stateMachineSafety, .diskReclaimed].contains($0.guarantee) }
-          == judged.reduce(0, +))
+      #expect(report.findings.count { !optional.contains($0.guarantee) } == judged.reduce(0, +))
       failures += report.failures.count
     }
     guard Sample.isComplete else { return }

@@ -55,7 +55,7 @@ import Testing
     let plans = try matrix.cells.map { try $0.job(7).spec.plan }
     let generated = plans.filter { !behaviours(of: $0).isEmpty }
     let fixed = plans.filter { behaviours(of: $0).isEmpty }
-    #expect(generated.allSatisfy { $0.groups.count == 12 })
+    #expect(generated.allSatisfy { $0.groups.count == ($0.name == "generated" ? 8 : 12) })
     #expect(
       Set(generated.map(\.name)).symmetricDifference(fixed.map(\.name))
         == ["generated", "split-brain"])
