@@ -83,8 +83,8 @@ struct Repetitions {
   private let hazards: [AckHazards]
   /// The holds with the first ack or discard of their message.
   private let finishes: [Int32]
-  /// By message with a duplicate: its first ack, and the start of that ack's interval.
-  private var acks: [Int32: (at: Instant, session: Int32)] = [:]
+  /// By message with a duplicate: its first acked hold, and the start of that ack's interval.
+  private var acks: [Int32: (at: Instant, hold: Hold)] = [:]
 
   init(_ record: HistoryRecord, finishes: [Int32], under effects: FaultEffects) {
     self.record = record
@@ -113,7 +113,7 @@ struct Repetitions {
       }
       if exposure[queue]?.isExposed == true { ledgers[queue].exposedAcks += 1 }
       if hold.previous >= 0 || record.messages[Int(hold.message)].last != number {
-        acks[hold.message] = (start, hold.session)
+        acks[hold.message] = (start, hold)
       }
     }
   }
@@ -128,8 +128,9 @@ struct Repetitions {
     func isExplained(_ repetition: Repetition, _ hold: Hold) -> Bool {
       let message = record.messages[Int(hold.message)]
       if repetition.kind == .afterAck, !message.isDeadLetter, let ack = acks[hold.message] {
-        return mayHaveLost(ack, before: hold, life)
+        return mayHaveLost((ack.at, ack.hold.session), before: hold, life)
           || flaggedFirst.contains(hold.message) && mayBeLateRead(hold, life)
+          || ack.hold.isFlagged && mayHaveWaited(hold, at: ack.hold.receivedAt.instant, life)
       }
       let source = Int(record.messages[Int(record.number(of: message.message) ?? 0)].queue)
       let causes =
@@ -185,12 +186,19 @@ struct Repetitions {
     if session.isLost, rules.allowsLateReads, life.last(of: hold.session) <= seen.nanoseconds {
       return true
     }
-    guard rules.faultsReachChannels, !hold.isFlagged, life.sent(hold) <= seen.nanoseconds else {
+    return !hold.isFlagged && mayHaveWaited(hold, at: seen, life)
+  }
+
+  /// Whether a delivery can have been held up by a failure when the queue sent the message to
+  /// another session.
+  private func mayHaveWaited(_ hold: Hold, at instant: Instant, _ life: SignsOfLife) -> Bool {
+    guard record.criteria.rules.faultsReachChannels, life.sent(hold) <= instant.nanoseconds else {
       return false
     }
+    let node = record.sessions[Int(hold.session)].owner?.node
     let scope = record.faults.scope(
-      of: record.header.queues[Int(hold.queue)], from: session.owner.map { [$0.node] })
-    return effects.only(.failures, in: scope).occur(from: seen, to: seen)
+      of: record.header.queues[Int(hold.queue)], from: node.map { [$0] })
+    return effects.only(.failures, in: scope).occur(from: instant, to: instant)
   }
 
   /// Whether the broker can have lost a consumer of a queue in this time.

@@ -7,7 +7,7 @@ import Testing
 
 /// One publisher publishes once a second for 20 s, and the run ends at 40 s.
 @Suite struct PublisherStallsTests {
-  enum Answer { case ack, nack, silence }
+  enum Answer { case ack, nack, silence, rollback }
 
   private func at(_ seconds: Int) -> Instant { Instant.zero + .seconds(seconds) }
 
@@ -25,7 +25,9 @@ import Testing
             operation: operation, client: client, queue: queue, action: .publish(message))),
         .written(Written(operation: operation, session: session, sequence: sequence)),
       ]
-      if answer != .silence {
+      if answer == .rollback {
+        step[1] = .completed(operation, .fail(.notWritten))
+      } else if answer != .silence {
         let frame = ConfirmAnswer(
           session: session, sequence: sequence, multiple: false, positive: answer == .ack)
         let outcome: Outcome = answer == .ack ? .ok(.confirmed) : .info(.nacked)
@@ -47,7 +49,7 @@ import Testing
     return stalls.first(in: history(answer)) != nil
   }
 
-  @Test(arguments: [(Answer.ack, false), (.nack, true), (.silence, true)])
+  @Test(arguments: [(Answer.ack, false), (.nack, true), (.silence, true), (.rollback, false)])
   func onlyAStallInACalmClusterCounts(answer: Answer, expected: Bool) {
     #expect(isStalled(answer, faultEvery: 100, acceptsNacks: false) == expected)
     #expect(!isStalled(answer, faultEvery: 10, acceptsNacks: false))

@@ -91,6 +91,8 @@ struct PublisherStalls {
       switch outcome {
       case .ok, .info(.closedInOrder): break
       case .info(.nacked) where acceptsNacks: break
+      // A rollback: the session is open, and its publishes have no sequence numbers.
+      case .fail(.notWritten) where publishers[client]?.session?.written == 0: break
       default: return fail(client, at: now)
       }
       publishers[client]?.unconfirmedSince = nil
