@@ -31,7 +31,7 @@ extension NightlyFile {
       # and of mirroring; it needs RabbitMQ 3.13 or later to prove which of them it exercised.
       # generated draws its faults, and the behaviours of each queue, from the seed.
       scenario: [split-brain, replication, generated]
-      # The suite runs twice: with its own clients (null), and with generated ones on 8 queues.
+      # The suite runs twice: with its own clients (null), and with generated ones on 12 queues.
       workload: [null, generated]
       # exclude and include work as in GitHub Actions.
       exclude: [{scenario: [split-brain, generated], workload: generated}]
