@@ -216,7 +216,7 @@ private struct InRounds: Generator {
 }
 
 extension [ClientPlan] {
-  /// Leaves each queue one subscriber, on the last node, and numbers the clients anew.
+  /// Leaves each queue one subscriber, on the last node, and renumbers the clients.
   fileprivate mutating func keepOneSubscriber(on nodes: [NodeID]) {
     var served: Set<QueueID> = []
     self = filter { client in

@@ -20,7 +20,7 @@ private struct Pausing: Generator {
   mutating func next(in situation: Situation) -> Step {
     let period = Int((situation.now - situation.loadBegan).nanoseconds / pause.nanoseconds)
     if period % 3 == 2 { return .wait(until: situation.loadBegan + pause * (period + 1)) }
-    // The publisher's own clock stands still during the pauses.
+    // Pauses do not count as elapsed time, so the publisher does not catch up after them.
     var shifted = situation
     shifted.loadBegan = situation.loadBegan + pause * (period / 3)
     return base.next(in: shifted)

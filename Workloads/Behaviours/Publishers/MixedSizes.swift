@@ -16,7 +16,7 @@ extension Behaviour {
   }
 }
 
-/// Draws the size of each publish anew.
+/// Draws a size for each publish.
 private struct Resizing: Generator {
   var base: any Generator
   let largest: Int64
