@@ -78,7 +78,7 @@ struct Flow: ~Copyable {
       schedule: schedule
         ?? ChunkSchedule(
           shaper.shape, generator: generator, opening: opening, held: buffer.count))
-    buffer.setLimit(shaper.shape.holdsBytes ? LinkShape.heldBytes : FlowBuffer.capacity)
+    buffer.setLimit(shaper.shape.capacity)
   }
 
   /// Moves what can be moved.

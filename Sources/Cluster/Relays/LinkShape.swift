@@ -17,8 +17,11 @@ package struct LinkShape: Hashable, Sendable {
   package static let shortestStall = Duration.milliseconds(1)
   /// The longest time from the begin of one stall to the begin of the next.
   package static let longestCycle = Duration.seconds(3600)
-  /// Bytes that a flow with a delay, jitter or a limit of bytes may hold.
+  /// Bytes that a flow with a limit of bytes per second may hold.
   package static let heldBytes = 262_144
+  /// Bytes that a flow with only a delay or jitter may hold. As with a TCP window, so many pass in
+  /// each delay.
+  package static let delayedBytes = 4 << 20
 
   /// Added to every byte's way.
   package let delay: Duration
@@ -49,6 +52,12 @@ package struct LinkShape: Hashable, Sendable {
 
   /// Whether bytes wait in the relay even while the direction does not stand still.
   var holdsBytes: Bool { delay > .zero || jitter > .zero || bytesPerSecond != nil }
+
+  /// The most bytes that a flow holds.
+  var capacity: Int {
+    if bytesPerSecond != nil { return Self.heldBytes }
+    return holdsBytes ? Self.delayedBytes : FlowBuffer.capacity
+  }
 
   /// The most bytes that a flow reads at once: a fiftieth of a second's worth, within bounds.
   var chunkLimit: Int {

@@ -49,8 +49,8 @@ import Testing
     let taken = try await fill(line.client)
     let inRelay = taken - line.client.unacknowledged
     let held = try await line.control.probe(Line.there).flow.held
-    #expect(held >= UInt64(LinkShape.heldBytes), "only \(held) bytes held")
-    #expect(inRelay < LinkShape.heldBytes + (64 << 10), "the relay took \(inRelay) bytes")
+    #expect(held >= UInt64(LinkShape.delayedBytes), "only \(held) bytes held")
+    #expect(inRelay < LinkShape.delayedBytes + (64 << 10), "the relay took \(inRelay) bytes")
     #expect(held <= inRelay)
     try await line.control.unshape([Line.there])
     #expect(try await line.server.receive(taken).count == taken)

@@ -7,15 +7,17 @@ package import SystemControl
 
 extension RabbitMQSystem {
   private static let actionTimeout = Duration.seconds(60)
+  /// With one scheduler, Mnesia updates the records of the queues one by one.
+  private static let timePerQueue = Duration.seconds(4)
   private static let electionTimeout = Duration.seconds(10)
   private static let statusTimeout = Duration.seconds(10)
 
   /// Runs an `OperatorCommand` and throws its first error.
   private func perform(
-    _ command: String, on node: NodeID, _ action: String
+    _ command: String, on node: NodeID, _ action: String, queues: Int = 0
   ) async throws(SystemFailure) {
     let errors = try await call.lines(
-      command, on: node, asking: action, timeout: Self.actionTimeout)
+      command, on: node, asking: action, timeout: Self.actionTimeout + Self.timePerQueue * queues)
     guard let first = errors.first else { return }
     throw SystemFailure(.failed, "\(call.title(of: node)) rejected \(action): \(first)")
   }
@@ -33,7 +35,7 @@ extension RabbitMQSystem: MembershipChanges {
     _ node: NodeID, to queues: [String], via peer: NodeID
   ) async throws(SystemFailure) {
     let command = OperatorCommand.addMember(layout.erlangName(of: node), to: queues)
-    try await perform(command, on: peer, "a new member on \(node)")
+    try await perform(command, on: peer, "a new member on \(node)", queues: queues.count)
   }
 
   /// Shrinks all queues in parallel.
@@ -41,7 +43,8 @@ extension RabbitMQSystem: MembershipChanges {
     _ node: NodeID, from queues: [String], via peer: NodeID
   ) async throws(SystemFailure) {
     let command = OperatorCommand.removeMember(layout.erlangName(of: node), from: queues)
-    try await perform(command, on: peer, "the removal of the member on \(node)")
+    try await perform(
+      command, on: peer, "the removal of the member on \(node)", queues: queues.count)
   }
 
   /// The members on which the Raft leader and the metadata of `peer` agree.
