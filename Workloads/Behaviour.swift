@@ -17,6 +17,7 @@ package struct Behaviour: Sendable {
     /// It shows only if messages wait in the queue, so consumers stall from time to time.
     case backlog = "a backlog"
     case limit = "a limit"
+    case messageTTL = "a message TTL"
     case rejectedPublishes = "rejected publishes"
     case deadLetterQueue = "a dead-letter queue"
     /// It adds publishers without confirms.

@@ -29,6 +29,7 @@ import Workloads
     "crashing-consumers": [.lostWithSession], "consumer-priorities": [.topConsumerStarved],
     "exclusive-consumer": [.lostMessage], "shared-connections": [.overPrefetch],
     "failover": [.lostWithSession], "message-ttl": [.deliveredAfterTTL],
+    "zero-ttl": [.waitsWithoutTTL],
     "max-length": [.overLength, .droppedWithRoom], "max-length-bytes": [.droppedWithRoom],
     "reject-publish": [.nackedWithRoom], "reject-publish-dlx": [.nackedWithRoom],
     "delivery-limit": [.overDeliveryLimit], "no-delivery-limit": [.lostAfter(.requeue)],

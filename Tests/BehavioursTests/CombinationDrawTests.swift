@@ -43,6 +43,13 @@ import Workloads
     #expect(Set(pairs.joined()).count == Behaviour.all.count)
   }
 
+  /// One that excludes many others always has pairs left that it lacks.
+  @Test(arguments: 1...5 as ClosedRange<UInt64>)
+  func aBehaviourWithManyExclusionsIsNotDrawnMoreOften(seed: UInt64) {
+    let names = draws(seed: seed, count: 100).joined().map(\.name)
+    #expect(names.count { $0 == "auto-ack" } <= names.count / Behaviour.all.count + 1)
+  }
+
   @Test func aSetBehaviourIsInEveryDrawAndZeroIsInNone() {
     for drawn in draws(seed: 3, count: 40, fixed: [.init("auto-ack", 1), .init("pollers", 0)]) {
       #expect(drawn.contains { $0.name == "auto-ack" } && !drawn.contains { $0.name == "pollers" })

@@ -180,6 +180,14 @@ extension PlantedViolation {
     run.story.settle(message)
   }
 
+  static let waitsWithoutTTL = Self("a message waits despite a TTL of 0", .queueLimits) {
+    run, isPlanted in
+    let message = run.publish()
+    if isPlanted { run.story.wait(.seconds(3)) }
+    run.story.get(message)
+    run.story.settle(message)
+  }
+
   static let expiredEarly = Self("a message expires early", .queueLimits, with: ttl) {
     run, isPlanted in
     let message = run.publish()

@@ -18,7 +18,8 @@ extension Behaviour {
   ]
 
   private static let ofQueues: [Behaviour] = [
-    .messageTTL, .maxLength, .maxLengthBytes, .rejectPublish, .rejectPublishDLX, .deliveryLimit,
+    .messageTTL, .zeroTTL, .maxLength, .maxLengthBytes, .rejectPublish, .rejectPublishDLX,
+    .deliveryLimit,
     .noDeliveryLimit, .deadLetters, .atLeastOnceDeadLetters, .fullDeadLetterQueue,
     .singleActiveConsumer, .consumerTimeout, .queueExpiry, .singleReplica, .limitsByPolicy,
     .limitsByOperatorPolicy,

@@ -47,6 +47,7 @@ package struct CombinationDraws {
   private var draws: SeededGenerator
   /// How often each pair has been drawn.
   private var pairs = all.map { _ in all.map { _ in 0 } }
+  private var uses = all.map { _ in 0 }
 
   /// `fixed` are the parameters that the user has set.
   package init(seed: UInt64, fixed: [WorkloadSettings.Entry] = []) {
@@ -72,7 +73,10 @@ package struct CombinationDraws {
         unfit.append(Self.all[next].name)
       }
     }
-    for one in chosen { for other in chosen where other != one { pairs[one][other] += 1 } }
+    for one in chosen {
+      uses[one] += 1
+      for other in chosen where other != one { pairs[one][other] += 1 }
+    }
     var entries = fixed
     let endsSubscriptions = chosen.contains { Self.all[$0].values.isWeight }
     for (name, values) in Self.dials {
@@ -110,14 +114,15 @@ package struct CombinationDraws {
   }
 
   /// The compatible behaviour that adds most new pairs. The first of a combination is one of those
-  /// that have had the fewest partners.
+  /// that have been drawn least.
   private mutating func best(beside chosen: [Int], where fits: (Behaviour) -> Bool) -> Int? {
-    var (best, highest) = ([Int](), -1)
+    var (best, highest) = ([Int](), Int.min)
     for candidate in free
     where !chosen.contains(candidate) && fits(Self.all[candidate])
       && chosen.allSatisfy({ Self.areCompatible[candidate][$0] })
     {
-      let gain = (chosen.isEmpty ? free : chosen).count { pairs[candidate][$0] == 0 }
+      let gain =
+        chosen.isEmpty ? -uses[candidate] : chosen.count { pairs[candidate][$0] == 0 }
       if gain > highest { (best, highest) = ([], gain) }
       if gain == highest { best.append(candidate) }
     }

@@ -30,6 +30,8 @@ package enum Capability: Hashable, Sendable {
   case sharedConnections
   /// The methods and flags that only generated workloads use.
   case variedMethods
+  /// The behaviour `no-delivery-limit`.
+  case unlimitedDeliveries
   /// Changing the policy of one queue during a run.
   case policyChanges
   /// Links that lose packets.

@@ -84,7 +84,11 @@ extension SystemCapabilities {
 
   private func refusal(ofDeliveryLimitsIn plan: TestPlan) -> PlanRefusal? {
     let limit = plan.queues.flatMap(\.declaredDeliveryLimits).first { $0 < 0 }
+    let isBehaviour = plan.queues.contains { queue in
+      queue.usage != nil && queue.declaredDeliveryLimits.contains { $0 < 0 }
+    }
     return limit.flatMap { refusal(of: .negativeLimits, subject: "delivery-limit=\($0) ") }
+      ?? (isBehaviour ? refusal(of: .unlimitedDeliveries) : nil)
   }
 
   /// The limits of the nodes that would stop the workload's clients before any fault does.

@@ -57,8 +57,10 @@ extension SystemCapabilities {
         "\(name) cannot change a queue's limits during a run",
         remedy: "remove policy-changes, or test RabbitMQ"))
     system.remove(
-      .negativeLimits,
-      because: Limitation("is not valid on \(name)", remedy: "remove it, or test RabbitMQ 4"))
+      .unlimitedDeliveries,
+      because: Limitation(
+        "\(name) has no delivery limit of -1",
+        remedy: "remove no-delivery-limit, or test RabbitMQ 4"))
     system.remove(
       .operatorPolicies,
       because: Limitation(

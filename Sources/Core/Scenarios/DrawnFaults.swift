@@ -2,7 +2,7 @@ import Environment
 import Harness
 import Operations
 
-/// The steps of `draw-faults`: episodes of different kinds, with a calm period before each.
+/// The steps of `draw-faults`: failures and actions of an operator in turn, each after a calm period.
 ///
 /// They do not depend on the workload, and use only faults that the embedded broker has too. All
 /// are optional, so a step that does not apply when it is due is skipped.
@@ -10,6 +10,9 @@ struct DrawnFaults {
   private enum Episode: CaseIterable {
     case kill, killMajority, restart, partition, lostLink, pause, slowLinks, lostClients
     case leaderTransfers, maintenance, memberChange
+
+    static let ofOperators: [Episode] = [.leaderTransfers, .maintenance, .memberChange]
+    static let failures = allCases.filter { !ofOperators.contains($0) }
   }
 
   /// Steps are aimed at the first three nodes.
@@ -25,11 +28,13 @@ struct DrawnFaults {
   /// The times are the same whichever queue types a run has.
   static func steps(episodes: Int, seed: UInt64, kinds: [QueueKind]) -> [ScenarioStep] {
     var faults = DrawnFaults(draws: SeededGenerator(seed: seed, stream: 0x6570_6973), kinds: kinds)
-    var unused: [Episode] = []
+    let pools = [Episode.failures, Episode.ofOperators]
+    var unused = pools
     for number in 0..<episodes {
-      if unused.isEmpty { unused = Episode.allCases }
+      let turn = number % pools.count
+      if unused[turn].isEmpty { unused[turn] = pools[turn] }
       faults.wait(number == 0 ? 14_000...18_000 : 4_000...8_000)
-      faults.add(unused.remove(at: faults.draws.index(of: unused.count)))
+      faults.add(unused[turn].remove(at: faults.draws.index(of: unused[turn].count)))
     }
     return faults.steps
   }
