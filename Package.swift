@@ -345,8 +345,7 @@ let targets: [Target] = [
     [
       "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness",
       "Applications", "Checkers", "Hosts", "RemoteHosts", "Store", "Linearizability", "Judging",
-      "Program",
-      "Planning",
+      "Program", "Planning", "Workloads",
     ], optimized: false),
   module(
     .shell, "Sources/App/Healing",

@@ -14,6 +14,7 @@ extension Rules {
       outagesNeedConfirm = false
       countsDeliveredLetters = false
       countsInternalErrors = false
+      tracesExplainDrops = false
       restartsKeepMessages = false
     }
     if version < .specification {

@@ -159,12 +159,21 @@ struct MessageOutcomes {
       passages.map(missingMessage), removed: removed, log: log, index: record.index,
       routes: record.routes,
       criteria: criteria)
-    allow { number, _ in
-      analysis.exemptions[number].map {
-        ExemptionCount($0, count: 1, hasEvidence: analysis.proven.contains(number))
-      }
+    let unproven = passages.indices.filter { number in
+      analysis.exemptions[number] == nil
+        ? passages[number].path.count > 1 : !analysis.proven.contains(number)
     }
-    allowHandovers(in: log)
+    let traced = TracedDrops(unproven.map { passages[$0] }, in: record)
+    allow { number, message in
+      guard let exemption = analysis.exemptions[number], !traced.refutesExemptions(of: message)
+      else { return nil }
+      let hasEvidence =
+        analysis.proven.contains(number)
+        || traced.proves(
+          exemption, of: message, hasDeadLetterQueue: passages[number].path.count > 1)
+      return ExemptionCount(exemption, count: 1, hasEvidence: hasEvidence)
+    }
+    allowHandovers(in: log, traced: traced)
   }
 
   /// Returns, by queue, when the messages that an operator removed can have been in it.
@@ -185,7 +194,7 @@ struct MessageOutcomes {
     return stays
   }
 
-  private mutating func allowHandovers(in log: DropLog) {
+  private mutating func allowHandovers(in log: DropLog, traced: TracedDrops) {
     var explained: [MessageID: ExemptionCount] = [:]
     for source in record.criteria.atMostOnceSources {
       guard let place = try? record.index.place(of: source.queue) else { continue }
@@ -195,10 +204,15 @@ struct MessageOutcomes {
       let handover = DeadLetterHandover(source: source, between: ends, log: log)
       // What a consumer has received from the dead-letter queue was handed over.
       for passage in missing[place].unexplained where passage.lastHop ?? 0 == 0 {
-        let discardedAt = passage.copies[0]?.finish?.endedAt
-        guard let exemption = handover.explain(missingMessage(passage), discardedAt: discardedAt)
+        let (message, discardedAt) = (missingMessage(passage), passage.copies[0]?.finish?.endedAt)
+        guard !traced.refutesExemptions(of: message.message),
+          var exemption = handover.explain(message, discardedAt: discardedAt)
         else { continue }
-        explained[passage.published.message] = exemption
+        // The leader's clock dates the drop, so that time can prove a handover but not refute it.
+        if let droppedAt = traced.dropTime(of: message.message), discardedAt == nil {
+          exemption = handover.explain(message, discardedAt: droppedAt.nanoseconds) ?? exemption
+        }
+        explained[message.message] = exemption
         missing[place].handedOver.append(passage)
       }
     }

@@ -21,7 +21,11 @@ struct AppliedEntries: Sendable {
         let line = rest.prefix { $0 != UInt8(ascii: "\n") }
         rest = rest.dropFirst(line.count + 1)
         if line.isEmpty { continue }
-        if let (queue, entry) = reader.read(line) { entries[queue, default: []].append(entry) }
+        guard case (let queue, var entry)? = reader.read(line) else { continue }
+        if let copies = traces.copies[queue] {
+          entry.copy = entry.message.flatMap { copies[$0.client] }
+        }
+        entries[queue, default: []].append(entry)
       }
       for (queue, event) in reader.events { events[queue, default: []].append(event) }
       recordsEvents = recordsEvents || reader.recordsEvents

@@ -28,6 +28,8 @@ struct AppliedEntry: Sendable {
   let isSampled: Bool
   /// Whether the replica applied it while it led the entry's term.
   var isCommittedByItsLeader = false
+  /// The client that stands for the message's publisher in a bound queue.
+  var copy: ClientID?
   /// The ID of the message, or the text of another command.
   let subject: ArraySlice<UInt8>
 
@@ -55,7 +57,10 @@ struct AppliedEntry: Sendable {
 
   /// Nil for another command, and for a message that Stoat's clients did not publish.
   var message: MessageID? {
-    action == .other ? nil : UInt64(subject.text).map(MessageID.init(rawValue:))
+    guard action != .other, let sent = UInt64(subject.text).map(MessageID.init(rawValue:)) else {
+      return nil
+    }
+    return MessageID(client: copy ?? sent.client, sequence: sent.sequence)
   }
 
   /// The nodes that a command such as `{nodeup,r2@n2}` names; nil for a command of another name.

@@ -16,6 +16,14 @@ package struct LossLocator {
     case enqueued(index: Int)
   }
 
+  struct Dated: Equatable {
+    let location: Location
+    /// When the leader appended the command that removed the message, by the leader's clock.
+    var unixMilliseconds: Int?
+    /// Whether an ack removed it, or a `basic.get` that needs none.
+    var isConsumed = false
+  }
+
   private let applied: AppliedEntries
 
   package init(_ traces: ReplicaTraces) { applied = AppliedEntries(traces) }
@@ -24,7 +32,29 @@ package struct LossLocator {
 
   /// In the order of `messages`; nil where a gap in the traces leaves it open.
   package func locate(_ messages: [MessageID], in queue: String) -> [Location?] {
-    let entries = applied.logs(of: queue).last ?? []
+    locateWithTimes(messages, in: queue).map { $0?.location }
+  }
+
+  /// Whether the traces have every entry that a queue has applied. The last entries of a node that
+  /// was killed may be missing.
+  func hasEveryEntry(of queue: String) -> Bool {
+    applied.gap == nil
+      && applied.logs(of: queue).allSatisfy { log in
+        let indexes = Set(log.map(\.index))
+        return indexes.max() == indexes.count
+      }
+  }
+
+  /// A queue that was declared again has several logs, of which the one with the message counts.
+  func locateWithTimes(_ messages: [MessageID], in queue: String) -> [Dated?] {
+    let byLog = applied.logs(of: queue).filter { !$0.isEmpty }.map { locate(messages, in: $0) }
+    return messages.indices.map { number in
+      let found = byLog.map { $0[number] }
+      return found.last { $0 != nil && $0?.location != .neverApplied } ?? found.last ?? nil
+    }
+  }
+
+  private func locate(_ messages: [MessageID], in entries: [AppliedEntry]) -> [Dated?] {
     let wanted = Set(messages)
     let isSampled = entries.contains(where: \.isSampled)
     let enqueues = Dictionary(grouping: entries.filter { $0.message.map(wanted.contains) == true })
@@ -39,30 +69,40 @@ package struct LossLocator {
     func applications(of index: Int) -> [AppliedEntry] {
       (byIndex[index] ?? []).map { entries[$0] }
     }
-    for (index, entry) in Self.drops(in: entries, besides: removals) {
+    let drops = Self.drops(in: entries, besides: removals)
+    let dropped = Set(drops.map(\.index))
+    for (index, entry) in drops {
       removals[index] = applications(of: entry.index).filter { $0.droppedCount > 0 }
     }
     return messages.map { message in
       let attempts = enqueues[message] ?? []
       let accepted = attempts.filter { $0.action != .ignored }
       guard let last = accepted.max(by: { $0.index < $1.index }) else {
-        if applied.gap != nil || entries.isEmpty { return nil }
-        return attempts.first.map { .ignored(index: $0.index) } ?? .neverApplied
+        if applied.gap != nil { return nil }
+        return Dated(location: attempts.first.map { .ignored(index: $0.index) } ?? .neverApplied)
       }
       let all = applications(of: last.index)
       let others = all.filter { !$0.hasSameCommand(as: last) || $0.action == .ignored }
       if let other = others.first {
-        return .partlyApplied(
-          index: last.index, by: accepted.filter { $0.index == last.index }.nodes,
-          others: others.nodes,
-          command: other.hasSameCommand(as: last) ? "it as a duplicate" : other.command)
+        return Dated(
+          location: .partlyApplied(
+            index: last.index, by: accepted.filter { $0.index == last.index }.nodes,
+            others: others.nodes,
+            command: other.hasSameCommand(as: last) ? "it as a duplicate" : other.command))
       }
       guard let index = removals[last.index]?.map(\.index).min() else {
-        return applied.gap == nil && !isSampled ? .enqueued(index: last.index) : nil
+        return applied.gap == nil && !isSampled
+          ? Dated(location: .enqueued(index: last.index)) : nil
       }
       let nodes = (removals[last.index] ?? []).filter { $0.index == index }.nodes
-      let command = applications(of: index - 1).first { $0.node == nodes[0] }?.command
-      return .removed(index: index - 1, by: nodes, command: command ?? "")
+      let cause = applications(of: index - 1).first { $0.node == nodes[0] }
+      let command = cause?.command ?? ""
+      // Any command may also expire messages in the backlog.
+      let isAcked = command.hasPrefix("{settle") && !dropped.contains(last.index)
+      return Dated(
+        location: .removed(index: index - 1, by: nodes, command: command),
+        unixMilliseconds: cause?.unixMilliseconds,
+        isConsumed: isAcked || command.hasSuffix("{dequeue,settled}}"))
     }
   }
 

@@ -4,6 +4,20 @@ package import Operations
 
 /// What the traces of one queue show of the known bugs.
 package struct TraceSigns {
+  /// The ways in which a queue may correctly remove a message that no client has acked.
+  package struct Removals: OptionSet, Sendable {
+    package let rawValue: UInt8
+
+    package init(rawValue: UInt8) { self.rawValue = rawValue }
+
+    /// By a limit, a discard or a purge.
+    package static let drops = Removals(rawValue: 1)
+    /// By an automatic ack.
+    package static let acks = Removals(rawValue: 2)
+    /// A publish may miss the queue while an operator deletes it.
+    package static let deletes = Removals(rawValue: 4)
+  }
+
   private let entries: [AppliedEntry]
   private let queue: String
   private let locator: LossLocator
@@ -31,6 +45,9 @@ package struct TraceSigns {
       for index in entry.removed { removals[index, default: []].append(entry) }
     }
   }
+
+  /// Whether the traces have every entry of the queue.
+  package var isComplete: Bool { locator.hasEveryEntry(of: queue) }
 
   package var hasDivergentCommands: Bool { divergence?.isOfCommands == true }
 
@@ -69,11 +86,13 @@ package struct TraceSigns {
   }
 
   /// Whether the replicas agree that one of these messages is not in the queue.
-  package func lacksAny(of messages: [MessageID]) -> Bool {
-    zip(messages, locator.locate(messages, in: queue)).contains { message, location in
-      switch location {
+  package func lacksAny(of messages: [MessageID], allowing allowed: Removals = []) -> Bool {
+    zip(messages, locator.locateWithTimes(messages, in: queue)).contains { message, found in
+      switch found?.location {
       case nil, .enqueued?, .partlyApplied?: false
-      case .neverApplied?, .ignored?, .removed?: !disputes(message)
+      case .neverApplied?, .ignored?: !allowed.contains(.deletes) && !disputes(message)
+      case .removed?:
+        !allowed.contains(found?.isConsumed == true ? .acks : .drops) && !disputes(message)
       }
     }
   }

@@ -107,13 +107,21 @@ struct BehaviourStory {
     actions += 1
   }
 
-  /// What any queue violates, without the guarantees that only restate other findings.
-  func violations() throws -> [Guarantee] {
-    var story = story
+  /// The results after a drain. Every node has the same trace.
+  func queues(trace: String? = nil) throws -> [QueueResult] {
+    var (story, plan) = (story, plan)
+    plan.criteria.traces = trace.map { text in
+      ReplicaTraces(of: plan.nodes) { _ in Array(text.utf8) }
+    }
     story.wait(.seconds(6))
     story.add(.phase(.drain))
     for queue in plan.queues { story.drained(queue.id.rawValue) }
-    let findings = try HistoryJudge.judge(story.history, plan: plan).run.queues.flatMap(\.findings)
+    return try HistoryJudge.judge(story.history, plan: plan).run.queues
+  }
+
+  /// What any queue violates, without the guarantees that only restate other findings.
+  func violations() throws -> [Guarantee] {
+    let findings = try queues().flatMap(\.findings)
     let restating: [Guarantee] = [
       .linearizableFIFO, .linearizableBag, .exactlyOnceEffect, .feasibleChains, .requeuePosition,
     ]

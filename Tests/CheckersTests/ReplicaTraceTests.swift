@@ -164,6 +164,16 @@ private struct Trace {
     #expect(try check(texts).finding.judgement == (diverges ? .violated : .held))
   }
 
+  @Test func aMessageIsLocatedInTheLogOfADeletedQueue() {
+    var trace = Trace()
+    trace.apply(1)
+    trace.apply(2, "enqueue", "1")
+    trace.apply(1, time: 100)
+    let found = LossLocator(traces(Array(repeating: trace.ended, count: 3))).locate(
+      [1, 2].map(MessageID.init(rawValue:)), in: "quorum")
+    #expect(found == [.enqueued(index: 2), .neverApplied])
+  }
+
   /// Message 1 is with a consumer while a limit drops message 2, and a purge the next two.
   @Test func aMessageThatLeftTheBacklogIsLocated() {
     var trace = Trace()

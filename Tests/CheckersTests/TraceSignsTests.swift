@@ -40,6 +40,15 @@ import Testing
     #expect(signs.disputes(id) == isDisputed && signs.isSettledLocally(id) == isReceived)
   }
 
+  /// An ack removed message 1, and message 9 was never enqueued.
+  @Test func onlyTheAllowedKindOfRemovalIsNoLoss() throws {
+    let signs = try signs()
+    let lacks = [TraceSigns.Removals.drops, .acks, .deletes].map { allowed in
+      [1, 9].map { signs.lacksAny(of: [MessageID(rawValue: $0)], allowing: allowed) }
+    }
+    #expect(lacks == [[true, true], [false, true], [true, false]])
+  }
+
   /// Both replicas removed message 1 before they diverged, and neither has message 9.
   @Test(arguments: [(1, true), (3, false), (4, false), (5, false), (9, true)] as [(UInt64, Bool)])
   func aDivergenceDoesNotExplainWhatAllReplicasLack(message: UInt64, isGone: Bool) throws {

@@ -7,8 +7,9 @@ import Environment
 package import Harness
 import HistoryFormats
 package import Judging
-package import Operations
+import Operations
 package import Store
+import Workloads
 
 /// A history in a file and, if it is that of a run, the run's plan: what a judge needs.
 ///
@@ -111,7 +112,7 @@ package struct HistoryCheck {
     plan.criteria.rules = Rules(rules)
     if let requeuePolicy { plan.criteria.requeuePolicy = requeuePolicy }
     if let spec { plan.criteria.enablesKhepri = spec.system.usesKhepri }
-    if isTraced { plan.criteria.traces = try directory.readTraces(of: plan.nodes) }
+    if isTraced { plan.criteria.traces = try directory.readTraces(of: plan) }
     if self.plan != nil, Paths.isFile(directory.storage) {
       plan.criteria.storage = try read(directory.storage, by: ReplicaStorage.fileCodec)
     }
@@ -142,8 +143,8 @@ package struct HistoryCheck {
 
 extension RunDirectory {
   /// A node without a trace has an empty one.
-  package func readTraces(of nodes: [NodeID]) throws -> ReplicaTraces {
-    try ReplicaTraces(of: nodes) { node in
+  package func readTraces(of plan: TestPlan) throws -> ReplicaTraces {
+    try ReplicaTraces(of: plan, clients: plan.clients ?? []) { node in
       let path = trace(of: node.description)
       guard Paths.isFile(path) else { return [] }
       let limit = 2 * ReplicaTraces.maxBytes

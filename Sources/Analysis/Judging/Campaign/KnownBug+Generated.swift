@@ -4,7 +4,7 @@ import Operations
 
 extension KnownBug {
   /// Found by generated workloads. They have no scenario; most have a script in docs/reports.
-  package static let foundByBehaviours = entries + cancelsDuringDelete
+  package static let foundByBehaviours = entries + cancelsDuringDelete + cancelsWhileDown
 
   private static let entries = [
     KnownBug(
@@ -40,6 +40,55 @@ extension KnownBug {
       ],
       conditions: [.singleActiveConsumer, .resubscriptions, .noCrash],
       signs: [.resubscribedWithDeliveries]),
+    KnownBug(
+      scenario: "reversed-deliveries",
+      title: "Deliveries that a channel missed in a failure arrive in reverse order",
+      links: ["\(server)/pull/16008"], versions: "seen on 3.13.7 and 4.2.5; fixed in 4.2.6",
+      fixedIn: [4, 2, 6], isCauseConfirmed: false,
+      cause: "The channel fetches them from the queue, which does not sort its reply.",
+      symptoms: [.channelOrder, .linearizableFIFO],
+      conditions: [.nodeFailure, .nodeWithoutReplica],
+      signs: [.reversedBatches]),
+    KnownBug(
+      scenario: "lost-deliveries",
+      title:
+        "A quorum queue starves a consumer on a node without a replica after its leader crashes",
+      links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
+      cause: "A channel fetches lost deliveries only when a later one arrives.",
+      symptoms: [.progress, .eventualDrain, .noOrphans],
+      conditions: [.nodeFailure, .nodeWithoutReplica], signs: [.state(.missedDeliveries)]),
+    KnownBug(
+      scenario: "stale-members",
+      title: "A channel gets only nacks from a quorum queue that was declared again on other nodes",
+      links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
+      cause:
+        "The old queue does not tell a channel of its end unless that has published or consumed.",
+      symptoms: [.progress, .queueLimits, .noInternalErrors],
+      conditions: [.redeclares, .nodeWithoutReplica, .stall([.noConfirms])],
+      signs: [.state(.staleMembers)]),
+    KnownBug(
+      scenario: "removed-limit",
+      title: "A full quorum queue goes on rejecting publishes after its length limit is removed",
+      links: ["\(server)/commit/05f0e03c38"], versions: "seen on 3.13.7; fixed in 4.0.0",
+      fixedIn: [4], isCauseConfirmed: false,
+      cause: "A queue without a limit never tells blocked publishers that it has room.",
+      symptoms: [.queueLimits, .progress], signs: [.blockedSinceRemoval]),
+    KnownBug(
+      scenario: "forgotten-consumer",
+      title: "A consumer is neither cancelled nor served after its queue is declared again at once",
+      links: [], versions: "seen on 3.13.7", fixedIn: [4], isCauseConfirmed: false,
+      cause: "The channel subscribes to the new queue, and then removes its state for that name.",
+      symptoms: [.progress, .eventualDrain, .noOrphans], conditions: [.redeclares],
+      signs: [.state(.forgottenConsumer)]),
+    deliveryAfterCancel(.plain), deliveryAfterCancel(.mirrored),
+    KnownBug(
+      scenario: "cancelled-consumer",
+      title: "A cancelled consumer's messages stay unacked after its node crashes",
+      links: [], versions: "seen on 3.13.7 and 4.2.5", fixedIn: [4, 3], isCauseConfirmed: false,
+      cause:
+        "When the node returns, the queue monitors only the channels of active consumers again.",
+      symptoms: [.eventualDrain, .noOrphans], conditions: [.nodeFailure],
+      signs: [.state(.abandonedConsumer)]),
     KnownBug(
       scenario: "use-during-delete",
       title: "A request to a quorum queue that is being deleted closes its connection",
@@ -94,8 +143,29 @@ extension KnownBug {
     }
   }
 
+  private static let cancelsWhileDown = ["handle_method", "cancel_consumer"].flatMap { function in
+    ["{error,nodedown}", "{error,noproc}", "{error,shutdown}", "{timeout,"].map { error in
+      KnownBug(
+        scenario: "cancel-while-down",
+        title: "A channel crashes if it cancels a consumer of a quorum queue that is unavailable",
+        links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
+        cause: "The channel has no clause for a cancel that fails.", symptoms: [.cleanLogs],
+        crashSite: "rabbit_channel:" + function,
+        conditions: [.queueRestart, .crashReason("{case_clause," + error)])
+    }
+  }
+
   /// Every bug that triage can match.
   package static let labelled = all + foundBySearch + foundByBehaviours
+
+  private static func deliveryAfterCancel(_ type: QueueKind) -> KnownBug {
+    KnownBug(
+      scenario: "delivery-after-cancel", queueType: type,
+      title: "A delivery follows basic.cancel-ok if a classic queue's node fails during the cancel",
+      links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
+      cause: "The channel answers the cancel itself, before the deliveries that wait for it.",
+      symptoms: [.deliveryProtocol], conditions: [.nodeFailure], signs: [.cancelDuringFailure])
+  }
 
   private static func duringDelete(_ request: String, at site: String, _ reason: String) -> KnownBug
   {

@@ -137,7 +137,7 @@ extension KnownBug {
     KnownBug(
       scenario: "ignored-snapshot",
       title: "A replica with uncommitted entries ignores a snapshot, and stalls for two minutes",
-      links: [], versions: "seen on 4.2.5", since: [4], isCauseConfirmed: false,
+      links: [], versions: "seen on 3.13.7 and 4.2.5", since: [3, 13], isCauseConfirmed: false,
       cause: "After a term mismatch, it accepts only a snapshot beyond the end of its own log.",
       symptoms: [.noOrphans, .eventualDrain, .progress, .replicasAgree],
       conditions: [.noCrash], signs: [.state(.pendingSnapshot), .state(.outdatedTail)]),

@@ -92,6 +92,13 @@ package struct KnownBug: Hashable, Sendable {
     case downSinceMaintenance
     /// Each message that was repeated, late or left unacked met a resubscription.
     case resubscribedWithDeliveries
+    /// Each message that was out of order came in one batch with those that overtook it, after a
+    /// failure while it waited.
+    case reversedBatches
+    /// Each wrong nack went to a publisher that had no confirm since the removal of a limit.
+    case blockedSinceRemoval
+    /// Each delivery to an unknown consumer directly followed a cancel that a failure had delayed.
+    case cancelDuringFailure
   }
 
   /// What stoat_state.erl recognises in the states of a queue's processes.
@@ -106,6 +113,16 @@ package struct KnownBug: Hashable, Sendable {
     case quiescingConsumer = "quiescing-consumer"
     /// Consumers wait for a single active consumer, and there is none.
     case noActiveConsumer = "no-active-consumer"
+    /// A cancelled consumer holds messages, although its channel is gone.
+    case abandonedConsumer = "abandoned-consumer"
+    /// A consumer whose channel lives has not settled its first delivery.
+    case firstDeliveryUnacked = "first-delivery-unacked"
+    /// A consumer holds deliveries that its channel on another node has not seen.
+    case missedDeliveries = "missed-deliveries"
+    /// A channel knows none of the queue's members.
+    case staleMembers = "stale-members"
+    /// A channel has a consumer of the queue, but no state for its deliveries.
+    case forgottenConsumer = "forgotten-consumer"
     /// The leader waits for a replica to accept a snapshot.
     case pendingSnapshot = "pending-snapshot"
     /// A replica's log ends with entries of an earlier term, which it has not applied.
@@ -168,7 +185,9 @@ package struct KnownBug: Hashable, Sendable {
   /// What it may also violate: replicas that diverge disagree about who holds which message, and a
   /// queue that loses messages is not linearizable.
   package var consequences: [Guarantee] {
-    let ofLoss: [Guarantee] = [.linearizableFIFO, .linearizableBag, .exactlyOnceEffect]
+    let ofLoss: [Guarantee] = [
+      .linearizableFIFO, .linearizableBag, .exactlyOnceEffect, .deadLetters,
+    ]
     if symptoms.contains(.stateMachineSafety) {
       return ofLoss + [.noResurrection, .exclusiveHold, .channelOrder, .prefetch]
     }
@@ -199,6 +218,7 @@ package struct KnownBug: Hashable, Sendable {
     }
     // The messages of a sequence gap get no confirm until they are lost.
     if canBreakQueue || signs.contains(.lateConfirms) { return true }
+    if signs.contains(.blockedSinceRemoval) { return isOfPublishers(stall) }
     return (named.isEmpty ? [.starvedConsumer] : named).contains {
       isOfPublishers($0) == isOfPublishers(stall)
     }

@@ -34,7 +34,7 @@ final class BugEvidence {
   private lazy var history = try? HistorySigns(in: directory)
   /// For the signs that check a corrected history.
   private lazy var wholeHistory = try? HistoryFile.open(directory.history).readAll().history
-  private lazy var traces = (try? directory.readTraces(of: plan.nodes)).map {
+  private lazy var traces = (try? directory.readTraces(of: plan)).map {
     TraceSigns.all(in: $0, of: plan.queues.filter { $0.kind == .quorum }.map(\.name))
   }
   /// The lines of all nodes' logs that have a time, in its order.
@@ -94,10 +94,25 @@ final class BugEvidence {
     let open = (queue.account?.missing ?? []).filter {
       $0.destination == .own && $0.placement == .unaccounted(.notDrained)
     }.map(\.message)
-    let mayDrop = plan.criteria.allowance(of: queue.description.id).map {
-      $0.acknowledgesAutomatically || $0.policy.hasLengthLimit || $0.policy.messageTTL != nil
+    let allowed = allowedRemovals(of: queue)
+    return traces?[queue.description.name]?.lacksAny(of: open, allowing: allowed) == true
+  }
+
+  /// A queue that was not drained has no account of what it dropped.
+  private func allowedRemovals(of queue: QueueResult) -> TraceSigns.Removals {
+    guard let planned = plan.queues.first(where: { $0.id == queue.description.id }) else {
+      return []
     }
-    return mayDrop != true && traces?[queue.description.name]?.lacksAny(of: open) == true
+    let allowance = plan.queueAllowances.first { $0.queue == planned.id }
+    var allowed: TraceSigns.Removals = []
+    if planned.dropPolicy.canDrop || planned.options.deadLetters != nil
+      || planned.usage?.isEmptied == true
+    {
+      allowed.insert(.drops)
+    }
+    if allowance?.acknowledgesAutomatically == true { allowed.insert(.acks) }
+    if planned.usage?.redeclareInterval ?? .zero > .zero { allowed.insert(.deletes) }
+    return allowed
   }
 
   /// Whether one of these queues is not linearizable for another reason than its losses.
@@ -111,10 +126,13 @@ final class BugEvidence {
   }
 
   /// Whether more confirmed messages are missing from one of these queues than it still holds.
+  /// Where a traced queue may remove messages, `hasTracedLoss` decides instead.
   func hidesLoss(in names: [String]) -> Bool {
     run.queues.contains { queue in
       names.contains(queue.description.name) && queue.kind != .stream && queue.unaccounted > 0
         && queue.unaccounted > history?.leftOver[queue.description.id] ?? .max
+        && (allowedRemovals(of: queue).isEmpty
+          || traces?[queue.description.name]?.isComplete != true)
     }
   }
 
@@ -188,14 +206,27 @@ final class BugEvidence {
     case .errorsDuringDelete: return failsOnlyDuringDeletes(queue)
     case .resubscribedWithDeliveries:
       return Resubscriptions(of: queue.description.id, in: wholeHistory?.events ?? []).explain(
+        queue, hasSkippedFirst: states.has(.firstDeliveryUnacked, in: queue.description.id))
+    case .blockedSinceRemoval:
+      return BlockedPublishers(of: queue.description.id, in: wholeHistory?.events ?? []).explain(
         queue)
+    case .cancelDuringFailure:
+      return InterruptedCancels(
+        of: queue.description.id, in: wholeHistory?.events ?? [], under: effects
+      )
+      .explain(witnesses(of: .deliveryProtocol))
+    case .reversedBatches:
+      return ReversedBatches(
+        of: queue.description.id, in: wholeHistory?.events ?? [], under: effects
+      )
+      .explain(queue)
     case .downSinceMaintenance: return isDownSinceMaintenance(queue)
     case .logged, .partitionAtReset, .partitionAfterPause: return shows(sign, in: [])
     }
   }
 
   private func hasRejectedCommits(_ queue: QueueResult, lost: Set<MessageID>) -> Bool {
-    let locations = (try? directory.readTraces(of: plan.nodes)).map {
+    let locations = (try? directory.readTraces(of: plan)).map {
       LossLocator($0).locate(Array(lost), in: queue.description.name)
     }
     guard locations?.allSatisfy({ $0 == nil || $0 == .neverApplied }) != false, let wholeHistory
@@ -259,7 +290,11 @@ final class BugEvidence {
   }
 
   private func lines(of node: NodeID) -> [LogLine] {
-    let lines = LogFile.brokerLog(of: node, in: directory.path).flatMap(LogFile.lines(of:)) ?? []
+    // A control run's lines are in the logs of the run that followed it.
+    let path = [directory.path, directory.path + "/.."].lazy.compactMap {
+      LogFile.brokerLog(of: node, in: $0)
+    }.first
+    let lines = path.flatMap(LogFile.lines(of:)) ?? []
     let origin = run.identity.startedAtUnixNanoseconds
     return lines.compactMap { line in
       guard let time = RabbitMQLogTime.unixNanoseconds(of: line[...]), time >= origin else {
@@ -268,6 +303,8 @@ final class BugEvidence {
       return (Instant(nanoseconds: time - origin), node, line)
     }
   }
+
+  private var effects: FaultEffects { run.timeline.effects ?? FaultEffects() }
 
   private var partitionReport: Instant? { firstLine(with: Self.partition) }
 

@@ -80,8 +80,9 @@ struct Resubscriptions {
       }.map(\.message))
   }
 
-  /// Whether every violation of a queue is about one of these messages.
-  func explain(_ queue: QueueResult) -> Bool {
+  /// Whether every violation of a queue is about one of these messages. `hasSkippedFirst` says that
+  /// the saved state shows a consumer whose channel dropped its first delivery.
+  func explain(_ queue: QueueResult, hasSkippedFirst: Bool = false) -> Bool {
     let missing = (queue.account?.missing ?? []).filter {
       $0.placement == .unaccounted(.notDrained)
     }
@@ -95,7 +96,8 @@ struct Resubscriptions {
       case .channelOrder: return areAll(in: skipped)
       case .linearizableFIFO, .linearizableBag: return areAll(in: repeated.union(skipped))
       case .eventualDrain, .noOrphans:
-        return !missing.isEmpty && missing.allSatisfy { skipped.contains($0.message) }
+        return hasSkippedFirst
+          || !missing.isEmpty && missing.allSatisfy { skipped.contains($0.message) }
       default: return false
       }
     }

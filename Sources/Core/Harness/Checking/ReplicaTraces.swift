@@ -15,10 +15,25 @@ package struct ReplicaTraces: Hashable, Sendable {
   }
   private let nodes: [NodeID]
   private let contents: [[UInt8]]
+  /// By the name of a bound queue and a publisher: the client under which the history records that
+  /// publisher's messages there. The traces have the publisher's own ID.
+  package private(set) var copies: [String: [ClientID: ClientID]] = [:]
 
   package init(of nodes: [NodeID], reading read: (NodeID) throws -> [UInt8]) rethrows {
     self.nodes = nodes
     contents = try nodes.map(read)
+  }
+
+  package init(of plan: TestPlan, clients: [ClientPlan], reading read: (NodeID) throws -> [UInt8])
+    rethrows
+  {
+    try self.init(of: plan.nodes, reading: read)
+    for client in clients {
+      guard let original = client.original,
+        let queue = plan.queues.first(where: { $0.id == client.description.queue })
+      else { continue }
+      copies[queue.name, default: [:]][original] = client.description.id
+    }
   }
 
   /// The number of the first line that is longer than `maxLineBytes`, counted from 1.

@@ -77,6 +77,8 @@ package struct Rules: Hashable, Sendable {
   package var ordersDeadLetters = true
   package var checksStreamDuplicates = true
   package var countsUndecidedCopies = true
+  /// The traces of a quorum queue prove or refute a drop that has no other evidence.
+  package var tracesExplainDrops = true
 
   // Liveness
 
