@@ -30,7 +30,7 @@ package struct FindingCause: Sendable {
       causes.isEmpty && !hasUnexplainedLoss
       && run.documented.contains { $0.withoutCrashSite == bare }
     let isKnown = causes.allSatisfy { $0.known?.isComplete == true }
-    bugs = isKnown ? causes.flatMap { $0.known?.bugs.prefix(1) ?? [] }.uniqued() : []
+    bugs = isKnown ? causes.flatMap { $0.known?.causes ?? [] }.uniqued() : []
     lead = isKnown ? nil : causes.lazy.compactMap { $0.known?.leads.first }.first
     let suspects = causes.isEmpty && hasUnexplainedLoss ? run.findings : causes
     selector = (suspects.first { $0.known?.isComplete != true } ?? suspects.first)?.selector

@@ -1,3 +1,4 @@
+import Environment
 import Harness
 import Judging
 
@@ -9,7 +10,9 @@ struct KnownMatch: Hashable, Sendable {
   private static let errors = [Guarantee.cleanLogs, .noInternalErrors].map(\.rawValue)
 
   /// The most specific first.
-  let bugs: [KnownBug]
+  private(set) var bugs: [KnownBug]
+  /// The most specific one of each queue.
+  private(set) var causes: [KnownBug] = []
   /// The part of the finding that none of them explains.
   private var unexplained: String?
   /// The bugs that fit its symptom, version and faults, whether or not it has their signs.
@@ -42,6 +45,7 @@ struct KnownMatch: Hashable, Sendable {
     }
     leads = fitting.sorted { rank($0) > rank($1) }
     bugs = leads.filter(explains)
+    causes = Array(bugs.prefix(1))
     // A replica that has diverged can crash in its state machine.
     let crashesByDivergence =
       finding.crash?.frame.hasPrefix("rabbit_fifo") == true
@@ -68,9 +72,14 @@ struct KnownMatch: Hashable, Sendable {
   /// Whether known bugs explain all of the finding.
   var isComplete: Bool { !bugs.isEmpty && unexplained == nil }
 
-  mutating func exclude(queues: [String]) {
-    if isComplete, !queues.isEmpty {
-      unexplained = "The failure of " + queues.joined(separator: ", ")
+  /// A finding of several queues is known only if each of them is, possibly by another bug.
+  mutating func divide(among queues: [(name: String, match: KnownMatch)]) {
+    let open = queues.filter { !$0.match.isComplete }.map(\.name)
+    if open.isEmpty, !queues.isEmpty {
+      causes = queues.flatMap(\.match.causes).uniqued()
+      (bugs, unexplained) = ((bugs + causes).uniqued(), nil)
+    } else if isComplete, !open.isEmpty {
+      unexplained = "The failure of " + open.joined(separator: ", ")
     }
   }
 

@@ -6,7 +6,7 @@ import Store
 
 /// The signs that the nodes found in the saved states of a failed run.
 struct StateEvidence {
-  private static let headers = (1...3).map { "% stoat-states \($0)\n" }
+  private static let headers = (1...4).map { "% stoat-states \($0)\n" }
 
   /// For each queue, what each node that reported on it has found.
   private var signs: [QueueID: [[Substring]]] = [:]

@@ -34,10 +34,22 @@ struct Triage {
       matched.stalls = stalls(of: finding.queues)
       matched.hasErrorWithoutCrash = hasErrorWithoutCrash(matched)
       var known = match(matched, in: finding.queues)
-      known.exclude(queues: finding.queues.filter { !match(matched, in: [$0]).isComplete })
+      known.divide(among: finding.queues.map { ($0, match(part(of: matched, in: $0), in: [$0])) })
       matched.known = known
       return matched
     }
+  }
+
+  /// What one of its queues contributes to a finding. Generated queues differ, and so do their bugs.
+  private func part(of finding: TrialFinding, in name: String) -> TrialFinding {
+    guard run.hasBehaviours, let queue = run.queues.first(where: { $0.description.name == name })
+    else { return finding }
+    var own = finding
+    let violated = queue.findings.filter { $0.judgement == .violated }.map(\.guarantee.rawValue)
+    (own.queues, own.stalls) = ([name], stalls(of: [name]))
+    own.others.removeAll { !violated.contains($0) }
+    own.hasErrorWithoutCrash = hasErrorWithoutCrash(own)
+    return own
   }
 
   /// A bug matches only if its conditions precede the symptom, and the run shows its signs.

@@ -149,6 +149,79 @@ import Testing
     #expect(try !Resubscriptions(of: Self.queue, in: run.history.events).explain(judge(run)))
   }
 
+  /// Two messages are published at 1 s, and delivered in reverse order at 9 s.
+  @Test(arguments: [(true, 1, true), (false, 1, false), (true, 500, false)])
+  func onlyOneBatchAfterAFailureIsReversed(isKilled: Bool, pause: Int, isReversed: Bool) throws {
+    let step =
+      isKilled ? "{at: 2s, fault: kill, target: n1}, {after: 1s, fault: start, target: n1}" : ""
+    let run = try EditedRun(.quorum, "tail: 10s\nsteps: [\(step)]")
+    let effects = try #require(try run.result().run.timeline.effects)
+    let publishes = [0, 1].map { (number: UInt32) in
+      let call = Invocation(
+        operation: OperationID(number), client: ClientID(1), queue: Self.queue,
+        action: .publish(receipt(number).message))
+      return TimedEvent(at: run.time(1) + .milliseconds(number), .invoked(call))
+    }
+    let deliveries = [(1, 0), (0, pause)].map { (number: UInt32, delay: Int) in
+      TimedEvent(
+        at: run.time(9) + .milliseconds(delay),
+        .delivered(Delivery(queue: Self.queue, receipt: receipt(number))))
+    }
+    let batches = ReversedBatches(of: Self.queue, in: publishes + deliveries, under: effects)
+    #expect(batches.messages.count == (isReversed ? 2 : 0))
+  }
+
+  /// A node is killed at 10 s, and the cancel takes a second.
+  @Test(arguments: [(10, 0, true), (10, 1, false), (2, 0, false)])
+  func onlyAnInterruptedCancelExplainsADeliveryAfterIt(start: Int, delay: Int, isExplained: Bool)
+    throws
+  {
+    let steps = "[{at: 10s, fault: kill, target: n1}, {after: 1s, fault: start, target: n1}]"
+    let run = try EditedRun(.mirrored, "tail: 10s\nsteps: " + steps)
+    let call = Invocation(
+      operation: OperationID(0), client: ClientID(0), queue: Self.queue, action: .cancel)
+    let events = [
+      TimedEvent(at: run.time(start), .invoked(call)),
+      TimedEvent(at: run.time(start + 1), .completed(call.operation, .ok(.accepted))),
+    ]
+    let effects = try #require(try run.result().run.timeline.effects)
+    let at = run.time(start + 1 + delay)
+    let breach = Witness(message: nil, operations: [], from: at, to: at, text: "")
+    #expect(
+      InterruptedCancels(of: Self.queue, in: events, under: effects).explain([breach])
+        == isExplained)
+  }
+
+  @Test func aReversedBatchExplainsNoLoss() throws {
+    var run = try run(.quorum, "single-replica: 1")
+    run.lose(at: 5)
+    let batches = ReversedBatches(of: Self.queue, in: run.history.events, under: FaultEffects())
+    #expect(try !batches.explain(judge(run)))
+  }
+
+  /// The policy is removed at 5 s, and the last publish is nacked at 20 s.
+  @Test(
+    arguments: [([4, 10], [], true), ([4], [10], false), ([10], [], false)]
+      as [([Int], [Int], Bool)])
+  func aRemovedLimitExplainsOnlyAnUnbrokenSeriesOfNacks(
+    nacks: [Int], confirms: [Int], isBlocked: Bool
+  ) {
+    let removal = BrokerEvent(.removePolicy, number: 0, stage: .ok, on: NodeID(1), of: Self.queue)
+    var events = [TimedEvent(at: .zero + .seconds(5), .broker(removal))]
+    for second in nacks + confirms + [20] {
+      let operation = OperationID(UInt32(second))
+      let call = Invocation(
+        operation: operation, client: ClientID(1), queue: Self.queue,
+        action: .publish(receipt(UInt32(second)).message))
+      let outcome: Outcome = confirms.contains(second) ? .ok(.confirmed) : .info(.nacked)
+      events += [Event.invoked(call), .completed(operation, outcome)].map {
+        TimedEvent(at: .zero + .seconds(second), $0)
+      }
+    }
+    let blocked = BlockedPublishers(of: Self.queue, in: events.sorted { $0.at < $1.at })
+    #expect(blocked.messages.contains(receipt(20).message) == isBlocked)
+  }
+
   @Test func aDeleteCoversOnlyItsOwnQueueAndTime() {
     let steps: [(OperatorAction, ChurnOperation.Stage)] = [
       (.purge, .invoke), (.purge, .ok), (.delete, .invoke), (.delete, .ok),
@@ -197,7 +270,8 @@ import Testing
     arguments: [
       (publish, "3.13.7", ["use-during-delete"]), (publish, "4.2.5", []),
       (publish.replacing("{shutdown,delete}", with: "badarg"), "3.13.7", []),
-      (cancel, "4.3.6", ["use-during-delete"]), (discard, "3.13.7", ["stale-ack-tags"]),
+      (cancel, "4.3.6", ["use-during-delete", "cancel-while-down"]),
+      (discard, "3.13.7", ["stale-ack-tags"]),
       (discard, "4.3.6", ["stale-ack-tags"]),
       (discard.replacing("badkey", with: "badmap"), "3.13.7", []),
     ] as [(String, String, [String])])

@@ -38,7 +38,9 @@ keep(Queues) ->
     Workers = [{Role, Pid, spawn_monitor(fun() -> exit(Get(Pid)) end)} || {Role, Pid} <- Processes],
     States = [receive {'DOWN', Monitor, _, _, State} -> {Role, Pid, State} end
               || {Role, Pid, {_, Monitor}} <- Workers],
-    persistent_term:put(stoat_state, {Found, States}),
+    {Remote, _} = rpc:multicall(nodes(), rabbit_channel, list_local, [], 1000),
+    Channels = [Pid || {channel, Pid} <- Processes] ++ lists:append([Pids || Pids <- Remote, is_list(Pids)]),
+    persistent_term:put(stoat_state, {Found, States, Channels}),
     <<>>.
 
 %% One line per local replica of a quorum queue: the queue's number, its messages, its dead letters,
@@ -117,16 +119,16 @@ checkpoint(Queues) ->
 %% Writes what keep/1 copied of these queues to ~/states.txt, in the format of
 %% docs/reference/traces.md.
 write(Numbers) ->
-    {Queues, States} = persistent_term:get(stoat_state),
+    {Queues, States, Channels} = persistent_term:get(stoat_state),
     Sections = [{Number, Q, parts(Number, Q, States)}
                 || {Number, Q} <- Queues, lists:member(Number, Numbers)],
-    Evidence = [io_lib:format("% queue ~w:~s~n", [Number, [[" ", Sign] || Sign <- signs(Q, Parts)]])
+    Evidence = [io_lib:format("% queue ~w:~s~n", [Number, [[" ", Sign] || Sign <- signs(Q, Parts, Channels)]])
                 || {Number, Q, Parts} <- Sections],
     Texts = [io_lib:format("~n% ~ts, ~w ~w~n~tp.~n",
                            [element(4, amqqueue:get_name(Q)), Role, Pid, scrub(State)],
                            [{chars_limit, ?MAX_CHARACTERS_PER_PROCESS}])
              || {_, Q, Parts} <- Sections, {Role, Pid, State} <- Parts],
-    Text = unicode:characters_to_binary(["% stoat-states 3\n", Evidence, Texts]),
+    Text = unicode:characters_to_binary(["% stoat-states 4\n", Evidence, Texts]),
     ok = file:write_file(os:getenv("HOME") ++ "/states.txt",
                          binary:part(Text, 0, min(byte_size(Text), ?MAX_BYTES))),
     <<>>.
@@ -145,12 +147,18 @@ entries(Key, State) ->
     HasKey = fun(Term) -> is_map(Term) andalso is_map_key(Key, Term) end,
     [Value || #{Key := Value} <- find(HasKey, State), Value =/= ok].
 
-%% The traits of a state by which known bugs are recognised.
-signs(Q, Parts) ->
-    IsMember = amqqueue:get_type(Q) =:= rabbit_quorum_queue
-        andalso lists:member(node(), members(maps:get(nodes, amqqueue:get_type_state(Q)))),
+%% The traits of a state by which known bugs are recognised. AllChannels are those of the cluster.
+signs(Q, Parts, AllChannels) ->
+    Members = case amqqueue:get_type(Q) of
+                  rabbit_quorum_queue -> members(maps:get(nodes, amqqueue:get_type_state(Q)));
+                  _ -> []
+              end,
+    IsMember = lists:member(node(), Members),
     Consumers = records(consumer, [State || {replica, _, State} <- Parts]),
     Leaders = [State || {replica, _, {leader, State}} <- Parts],
+    Holders = [{element(3, Settings), Status, Held}
+               || C <- records(consumer, Leaders), [consumer, Settings, Status, _, Held | _] <- [tuple_to_list(C)],
+                  element(1, Settings) =:= consumer_cfg, is_map(Held), Held =/= #{}],
     Workers = [element(2, Consumer) || Consumer <- records(dlx_consumer, Leaders)],
     Streams = records(stream, [State || {coordinator, _, State} <- Parts]),
     Channels = [Pid || {channel, Pid, State} <- Parts, records(stream_client, State) =/= []],
@@ -161,6 +169,14 @@ signs(Q, Parts) ->
         {"remote-dead-letter-worker", [W || W <- Workers, node(W) =/= node()] =/= []},
         {"suspected-consumer", [C || C <- Consumers, element(3, C) =:= suspected_down] =/= []},
         {"quiescing-consumer", [C || C <- Consumers, element(3, C) =:= quiescing] =/= []},
+        {"abandoned-consumer", [Pid || {Pid, cancelled, _} <- Holders, not lists:member(Pid, AllChannels)] =/= []},
+        {"first-delivery-unacked", [Pid || {Pid, _, #{0 := _}} <- Holders, lists:member(Pid, AllChannels)] =/= []},
+        {"missed-deliveries", [Pid || {Pid, up, Held} <- Holders, node(Pid) =/= node(),
+                                      lists:max(maps:keys(Held)) > last_delivery(Q, Pid)] =/= []},
+        {"stale-members", [Servers || {channel, _, State} <- Parts, Servers <- known_members(State),
+                                      [N || {_, N} <- Servers, lists:member(N, Members)] =:= []] =/= []},
+        {"forgotten-consumer", [State || Members =/= [], {channel, _, State} <- Parts, is_list(State),
+                                         {Tags, _} <- State, is_integer(Tags), records(consumer, State) =:= []] =/= []},
         {"no-active-consumer", [Fifo || Fifo <- records(rabbit_fifo, Leaders), tuple_size(Fifo) >= 15,
                                       element(10, Fifo) =:= #{}, element(15, Fifo) =/= []] =/= []},
         {"pending-snapshot", find(fun is_awaiting_snapshot/1, Leaders) =/= []},
@@ -168,6 +184,25 @@ signs(Q, Parts) ->
         {"stream-election", [S || S <- Streams, element(3, S) > 1] =/= []},
         {"forgotten-listener", Streams =/= [] andalso not lists:all(IsListening, Channels)}],
     [Sign || {Sign, true} <- Signs].
+
+%% The id of the last delivery that a channel on another node has seen, from what that node has kept.
+%% It is an atom, and so larger than any id, unless the channel has exactly one consumer of the queue.
+last_delivery(Q, Channel) ->
+    Kept = case rpc:call(node(Channel), persistent_term, get, [stoat_state], 5000) of
+               {_, States, _} -> [entries(amqqueue:get_name(Q), State) || {channel, Pid, State} <- States, Pid =:= Channel];
+               _ -> []
+           end,
+    %% From 4.0 on, the consumer's key precedes the id.
+    case [tuple_to_list(Consumer) || Consumer <- records(consumer, Kept)] of
+        [[consumer, _, Id, Acks | _]] when is_boolean(Acks) -> Id;
+        [[consumer, Id | _]] -> Id;
+        _ -> unknown
+    end.
+
+%% The members to which a channel sends its commands while it knows no leader.
+known_members(Channel) ->
+    [element(2, Settings) || Client <- records(state, Channel), element(3, Client) =:= undefined,
+                             Settings <- [element(2, Client)], element(1, Settings) =:= cfg].
 
 is_awaiting_snapshot(#{status := Status}) when element(1, Status) =:= sending_snapshot -> true;
 is_awaiting_snapshot(_) -> false.

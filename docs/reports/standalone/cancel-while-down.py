@@ -1,0 +1,27 @@
+"""basic.cancel crashes its channel while a quorum queue is unavailable.
+
+Start it with run.sh. With --control, the queue is classic.
+"""
+
+import subprocess
+import sys
+import time
+
+import pika  # type: ignore[import]
+
+QUEUE = f"cancel-{time.time_ns()}"
+QUORUM = {"x-queue-type": "quorum", "x-quorum-initial-group-size": 1}
+
+with pika.BlockingConnection(pika.ConnectionParameters("n2")) as setup:
+    setup.channel().queue_declare(QUEUE, durable=True, arguments={} if "--control" in sys.argv else QUORUM)
+channel = pika.BlockingConnection(pika.ConnectionParameters("n1")).channel()
+tag = channel.basic_consume(QUEUE, lambda *delivery: None)
+subprocess.run(["on", "n2", "rabbitmqctl -q stop_app"], check=True)
+try:
+    channel.basic_cancel(tag)
+except pika.exceptions.ConnectionClosedByBroker as error:
+    print(f"BUG: the broker closed the connection with {error}")
+    sys.exit(1)
+finally:
+    subprocess.run(["on", "n2", "rabbitmqctl -q start_app >/dev/null"], check=True)
+print("The bug did not show.")
