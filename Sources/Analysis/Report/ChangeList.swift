@@ -9,13 +9,21 @@ package struct ChangeList {
   private let isIncomplete: Bool
 
   package init(_ runs: [RunResult]) {
-    changes = runs.flatMap(\.changes).ordered
+    changes = Self.merged(runs.flatMap(\.changes))
     isIncomplete = runs.contains { $0.recordedChanges == nil }
   }
 
   package init(changes: [SetupChange]) {
-    self.changes = changes.ordered
+    self.changes = Self.merged(changes)
     isIncomplete = false
+  }
+
+  /// Generated runs differ in how many of their queues have witnesses.
+  private static func merged(_ changes: [SetupChange]) -> [SetupChange] {
+    changes.ordered.grouped(by: \.kind).flatMap { alike in
+      guard alike[0].kind == .witness, alike.count > 1 else { return alike }
+      return [SetupChange(.witness, DropWitnessPlan.change(of: "some queues"))]
+    }
   }
 
   /// One sentence; nil if nothing was changed.

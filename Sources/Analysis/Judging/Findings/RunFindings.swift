@@ -35,8 +35,13 @@ package struct RunFindings: Hashable, Sendable {
     return doubt == nil ? .valid : .unknown
   }
 
-  package init(_ result: CompareResult, for purpose: Purpose) {
+  /// With `setsAsideQueues`, a few generated queues may stay unknown without casting doubt on the
+  /// others. The caller must report them.
+  package init(_ result: CompareResult, for purpose: Purpose, setsAsideQueues: Bool = false) {
     let run = result.run
+    func staysInGroup(_ run: RunResult) -> (Guarantee, Judgement, QueueResult) -> Bool {
+      { run.isInFailedGroup($2) || setsAsideQueues && run.isUndecidedByBehaviours($0, $1, of: $2) }
+    }
     let excuses = RunExcuses(result, for: purpose)
     let perQueue = purpose == .search && !run.identity.isSimulated
     for (var violation, queues) in RunFinding.all(in: run, perQueue: perQueue) {
@@ -52,10 +57,10 @@ package struct RunFindings: Hashable, Sendable {
     }
     doubt =
       result.hostFailure.map(RunDoubt.incomplete) ?? excuses.brokenCluster
-      ?? RunDoubt(about: run) { excuses.accepts($0, $1, of: $2) || run.isInFailedGroup($2) }
+      ?? RunDoubt(about: run) { excuses.accepts($0, $1, of: $2) || staysInGroup(run)($0, $1, $2) }
     if purpose == .search, !isSpoiled { crashes = RunFinding.unexplainedCrashes(in: run) }
     if let control = result.control, purpose != .search {
-      add(control, expecting: excuses.controlVerdict)
+      add(control, expecting: excuses.controlVerdict, excusing: staysInGroup(control))
     }
     for violation in violations {
       add(
@@ -83,15 +88,17 @@ package struct RunFindings: Hashable, Sendable {
     }
   }
 
-  private mutating func add(_ control: RunResult, expecting verdict: Verdict?) {
+  private mutating func add(
+    _ control: RunResult, expecting verdict: Verdict?,
+    excusing isExcused: (Guarantee, Judgement, QueueResult) -> Bool
+  ) {
     for (var violation, _) in RunFinding.all(in: control, perQueue: false) {
       violation.signature.isControl = true
       violation.exemption = verdict == .invalid ? .expectation : nil
       violations.append(violation)
     }
     guard doubt == nil, verdict != control.verdict else { return }
-    doubt = RunDoubt(about: control) { _, _, queue in control.isInFailedGroup(queue) }.map(
-      RunDoubt.control)
+    doubt = RunDoubt(about: control, isExcused: isExcused).map(RunDoubt.control)
   }
 
   private mutating func add(_ finding: RunFinding) {

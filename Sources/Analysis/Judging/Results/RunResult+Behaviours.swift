@@ -54,6 +54,13 @@ extension QueueResult {
   }
 }
 
+extension [QueueResult] {
+  /// Whether a queue, or another of its type and group, has behaviours.
+  func isGenerated(_ queue: QueueResult) -> Bool {
+    contains { $0.hasBehaviours && $0.sharesClients(with: queue) }
+  }
+}
+
 extension RunResult {
   package var hasBehaviours: Bool { queues.contains(where: \.hasBehaviours) }
 
@@ -81,8 +88,28 @@ extension RunResult {
   /// Whether a generated queue, or another of its type and group, has failed. What it leaves
   /// undecided then follows from that failure, and casts no doubt on the other groups.
   func isInFailedGroup(_ queue: QueueResult) -> Bool {
-    let group = queues.filter(queue.sharesClients)
-    return group.contains(where: \.hasBehaviours) && group.contains { $0.verdict == .invalid }
+    queues.isGenerated(queue)
+      && queues.contains { $0.verdict == .invalid && $0.sharesClients(with: queue) }
+  }
+
+  /// With their dead-letter queues.
+  package var generatedQueues: [QueueResult] { queues.filter(queues.isGenerated) }
+
+  /// The generated queues that are unknown, although nothing in their groups has failed.
+  package var unknownGeneratedQueues: [QueueResult] {
+    generatedQueues.filter { $0.verdict == .unknown && !isInFailedGroup($0) }
+  }
+
+  /// Whether a guarantee is undecided only because of a generated queue's own behaviours, which
+  /// left it untested or can drop messages without evidence. If that is so for more than a quarter
+  /// of the generated queues, the cause is taken to be the run's.
+  func isUndecidedByBehaviours(_ guarantee: Guarantee, _ found: Judgement, of queue: QueueResult)
+    -> Bool
+  {
+    guard queues.isGenerated(queue), unknownGeneratedQueues.count * 4 <= generatedQueues.count
+    else { return false }
+    if case .notExercised = found { return true }
+    return queue.lacksEvidence(for: guarantee) && queue.hasOnlyPossibleDrops
   }
 }
 

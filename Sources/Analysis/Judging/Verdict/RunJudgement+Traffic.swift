@@ -9,6 +9,9 @@ extension RunJudgement {
   /// An optional fault need not happen, so it need not meet traffic. But of the verified ones that
   /// can reach every queue, at least one must. And a run with optional faults tests nothing unless
   /// some verified fault met traffic: all others may have been skipped or superseded.
+  ///
+  /// A generated queue may be idle by design, so one fault is enough for it, provided that each of
+  /// the others met traffic of another queue.
   mutating func require(_ traffic: [FaultTraffic], untouched: [QueueID] = []) {
     self.traffic = traffic
     let untouched = Set(untouched)
@@ -25,7 +28,12 @@ extension RunJudgement {
         untouched.contains(id)
         ? "nothing was published to the queue and nothing was delivered from it" : nil
       let isMet = verified.contains { shortcoming(of: $0, for: id) == nil }
-      let needed = isMet ? mandatory : mandatory + verified
+      var needed = isMet ? mandatory : mandatory + verified
+      if queues.isGenerated(queues[place]),
+        (mandatory + verified).contains(where: { shortcoming(of: $0, for: id) == nil })
+      {
+        needed.removeAll(where: \.isMet)
+      }
       let unmet: String? = needed.compactMap({ shortcoming(of: $0, for: id) }).first
       guard let reason = idle ?? unmet ?? untested else { continue }
       for index in queues[place].findings.indices

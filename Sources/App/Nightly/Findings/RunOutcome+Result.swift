@@ -8,7 +8,8 @@ extension RunOutcome {
   package init(_ result: CompareResult, isExpectationExplicit: Bool) {
     let run = result.run
     self.init(verdict: result.verdict, system: run.identity.system, reproduce: run.reproduce)
-    let found = RunFindings(result, for: .test(isExpectationExplicit: isExpectationExplicit))
+    let found = RunFindings(
+      result, for: .test(isExpectationExplicit: isExpectationExplicit), setsAsideQueues: true)
     hasControl = result.control != nil
     findings = found.findings
     inconclusive = found.inconclusive
@@ -34,7 +35,8 @@ extension RunOutcome {
       faults: run.faultCourses.filter { $0.isProved && !$0.step.isUndo }.map(\.step.name),
       answers: answers, isSpoiled: isSpoiled, exercises: exercises,
       omissions: RuleCoverage(of: [run]).omissions, behaviours: BehaviourTally.all(in: run),
-      unsupportedBehaviours: run.unsupportedBehaviours)
+      unsupportedBehaviours: run.unsupportedBehaviours,
+      generatedQueues: run.generatedQueues.count, unknownQueues: UnknownQueue.all(in: result))
   }
 }
 

@@ -77,6 +77,9 @@ package struct RunOutcome: Hashable, Sendable {
     /// The behaviours that were drawn, and the names of those that the system lacks.
     var behaviours: [BehaviourTally] = []
     var unsupportedBehaviours: [String] = []
+    var generatedQueues = 0
+    /// Those of the generated queues that are unknown, with faults or without.
+    var unknownQueues: [UnknownQueue] = []
   }
 
   package var verdict: Verdict

@@ -58,7 +58,14 @@ extension RunOutcome: JSONRecord {
       omissions: field("left_out", \.omissions, .list(.string), omitting: []),
       behaviours: field("behaviours", \.behaviours, .list(behaviour), omitting: []),
       unsupportedBehaviours: field(
-        "unsupported_behaviours", \.unsupportedBehaviours, .list(.string), omitting: []))
+        "unsupported_behaviours", \.unsupportedBehaviours, .list(.string), omitting: []),
+      generatedQueues: field("generated_queues", \.generatedQueues, StoreFile.count, omitting: 0),
+      unknownQueues: field("unknown_queues", \.unknownQueues, .list(unknownQueue), omitting: []))
+  }
+
+  private static let unknownQueue = JSONCodec<UnknownQueue>.object { field in
+    try UnknownQueue(
+      name: field("name", \.name, .string), reason: field("reason", \.reason, .string))
   }
 
   private static let behaviour = JSONCodec<BehaviourTally>.object { field in

@@ -39,6 +39,8 @@ struct BehaviourCoverage: Hashable, Sendable {
 
   let system: String
   let items: [Item]
+  let generatedQueues: Int
+  let unknownQueues: [UnknownQueue]
 
   /// Nil if none of the runs had a generated queue.
   init?(system: String, scopes: [RunOutcome.Scope]) {
@@ -67,6 +69,8 @@ struct BehaviourCoverage: Hashable, Sendable {
     }
     self.system = system
     items = ofQueues + ofSteps
+    generatedQueues = scopes.map(\.generatedQueues).reduce(0, &+)
+    unknownQueues = scopes.flatMap(\.unknownQueues)
   }
 
   /// The count, and the first few of those that did not occur.
@@ -78,7 +82,14 @@ struct BehaviourCoverage: Hashable, Sendable {
       let shown = names.prefix(Self.maxNamesOnScreen).joined(separator: ", ")
       return "\(Readable.sentence(status.words)): \(shown)\(rest > 0 ? " and \(rest) more" : "")."
     }
-    return Readable.printable(([count] + missing).joined(separator: " "))
+    return Readable.printable(([count] + missing + unknown).joined(separator: " "))
+  }
+
+  private var unknown: [String] {
+    guard let first = unknownQueues.first else { return [] }
+    let share = "\(Readable.count(unknownQueues.count)) of \(Readable.count(generatedQueues))"
+    let verb = unknownQueues.count == 1 ? "is unknown:" : "are unknown, such as"
+    return ["\(share) generated queues \(verb) \(first.name) (\(first.reason))."]
   }
 
   private var count: String {
@@ -101,6 +112,9 @@ struct BehaviourCoverage: Hashable, Sendable {
       "behaviour", .text("meaning"), "result", .figure("queues"), .figure("occurrences"),
     ]
     let table = Block.table(DataTable("", columns, rows: rows))
-    return .section(title, [.text(text), .fold("All behaviours", [table])])
+    let undecided = unknownQueues.map { Readable.printable("\($0.name): \($0.reason)") }
+    let folds: [Block] =
+      undecided.isEmpty ? [] : [.fold("Unknown queues", [.list(texts: undecided)])]
+    return .section(title, [.text(text), .fold("All behaviours", [table])] + folds)
   }
 }

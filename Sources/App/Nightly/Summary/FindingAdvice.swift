@@ -126,6 +126,10 @@ struct FindingAdvice {
       return ["stoat rabbitmq install \(version) && " + replay]
     case .accept?:
       let bugs = (explanation?.bugNames ?? []).map { "bug: " + $0 }
+      // The next seed meets the same bug in another cell, where its finding has another ID.
+      if !bugs.isEmpty, finding.sightings.last?.record.outcome?.scope?.behaviours.isEmpty == false {
+        return bugs.map { "{\($0), reason: \(kind ?? "")}" }
+      }
       let causes = bugs.isEmpty ? ["cause: \(explanation?.kind.rawValue ?? "")"] : bugs
       return group.findings.flatMap { finding in
         causes.map { "{finding: \"\(finding.id)\", \($0), reason: \(kind ?? "")}" }

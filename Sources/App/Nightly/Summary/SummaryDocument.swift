@@ -63,7 +63,13 @@ private enum SummaryDocument {
         "queues": .count(item.tally.queues), "occurrences": .count(item.tally.occurrences),
       ]
     }
-    return ["version": 1, "system": .string(coverage.system), "items": .array(items)]
+    let unknown = coverage.unknownQueues.map { queue -> JSONValue in
+      ["name": .string(queue.name), "reason": .string(queue.reason)]
+    }
+    return [
+      "version": 1, "system": .string(coverage.system), "items": .array(items),
+      "generated_queues": .count(coverage.generatedQueues), "unknown_queues": .array(unknown),
+    ]
   }
 
   private static func finding(_ finding: TrackedFinding) -> JSONValue {

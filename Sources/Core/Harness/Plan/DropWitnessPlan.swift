@@ -50,8 +50,11 @@ package struct DropWitnessPlan: Sendable {
   /// What the witnesses change about the queues; nil if no queue has one.
   package var change: String? {
     if lanes.isEmpty { return nil }
-    let queues = lanes.count == 1 ? "1 queue" : "\(lanes.count) queues"
-    return "set the dead-letter exchange of \(queues) to \(FanOutExchange.name), to witness drops"
+    return Self.change(of: lanes.count == 1 ? "1 queue" : "\(lanes.count) queues")
+  }
+
+  package static func change(of queues: String) -> String {
+    "set the dead-letter exchange of \(queues) to \(FanOutExchange.name), to witness drops"
   }
 
   private static func routingKey(lane: Int) -> String { "stoat.witness.\(lane)" }

@@ -14,8 +14,11 @@ struct EditedRun {
   /// Whether the simulator, which sees inside the nodes, found a loss without a documented cause.
   let hasUnexplainedLoss: Bool
 
-  init(_ kind: QueueKind, seed: UInt64 = 1, bug: String? = nil, _ yaml: String) throws {
-    let text = "name: edited\nsummary: A test.\ntraffic: {rate: 10}\n" + yaml
+  init(
+    _ kind: QueueKind, seed: UInt64 = 1, bug: String? = nil, _ yaml: String,
+    traffic: String = "traffic: {rate: 10}"
+  ) throws {
+    let text = "name: edited\nsummary: A test.\n\(traffic)\n" + yaml
     var options = try PlanOptions(Scenario(yaml: text, file: "edited", aim: kind))
     (options.seed, options.kinds, options.claimsLiveness) = (seed, [kind], true)
     var system = SystemSpec(.simulated)

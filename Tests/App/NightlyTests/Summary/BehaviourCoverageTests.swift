@@ -66,6 +66,27 @@ struct BehaviourCoverageTests {
     #expect(record.json.text(pretty: true) == text)
   }
 
+  @Test func unknownQueuesAreListedAndStored() throws {
+    var record = Self.record(seed: 1, [.init(name: "auto-ack", queues: 1)])
+    record.outcome?.scope?.generatedQueues = 12
+    record.outcome?.scope?.unknownQueues = [UnknownQueue(name: "stoat.a.mirrored", reason: "why")]
+    let night = Self.summary([record])
+    #expect(night.exitCode == 0 && night.terminalText(store: "s").contains("stoat.a.mirrored"))
+    #expect(try SchemaValidator(document: "nightly-summary.schema.json").closed.accepts(night.json))
+    #expect(try RunRecord(JSONReader(record.json, path: "$")) == record)
+  }
+
+  @Test func aKnownBugIsAcceptedForEveryCell() {
+    var record = sampleRecord(Self.cell, seed: 1, findings: [sampleLoss])
+    record.outcome?.scope = Self.record(seed: 1, [.init(name: "cancels")]).outcome?.scope
+    var explanation = FindingExplanation(
+      signature: sampleLoss.signature, kind: .knownBug, sentence: "")
+    explanation.bugNames = ["a-bug"]
+    record.outcome?.explanations = [explanation]
+    let advice = FindingAdvice(FindingGroup.all(of: Self.summary([record]).findings)[0])
+    #expect(advice.commands == ["{bug: a-bug, reason: Known bug}"])
+  }
+
   @Test(arguments: [("a-bug", 0), ("another-bug", 1)])
   func aKnownBugInTheControlRunCanBeAccepted(name: String, exitCode: Int32) {
     var finding = sampleLoss
