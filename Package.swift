@@ -556,7 +556,7 @@ let targets: [Target] = [
     .unit, "Tests/BehavioursTests",
     [
       "Environment", "Operations", "Harness", "Scenarios", "Workloads", "Judging", "Planning",
-      "Execution", "Hosts", "Stories", "TestNeeds",
+      "Checkers", "Execution", "Hosts", "Stories", "TestNeeds",
     ]),
   tests(
     .unit, "Tests/CheckersTests",

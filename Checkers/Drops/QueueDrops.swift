@@ -13,28 +13,6 @@ struct MissingMessage: Sendable {
   var path: [Int]
 }
 
-/// The first receipts of messages, by the time of their publish.
-private struct FirstReceipts: Sendable {
-  private var publishes: [Int64] = []
-  private var receipts: [Int64] = []
-
-  /// Takes messages in publish order, and keeps those that no later one overtook.
-  mutating func append(_ trace: QueueExposure.Trace) {
-    while let last = receipts.last, last >= trace.firstReceivedAt {
-      publishes.removeLast()
-      receipts.removeLast()
-    }
-    publishes.append(trace.invokedAt)
-    receipts.append(trace.firstReceivedAt)
-  }
-
-  /// The first receipt of any message that was published after an instant.
-  func first(publishedAfter instant: Int64) -> Int64? {
-    let next = lowerBound(publishes, instant + 1)
-    return next < receipts.count ? receipts[next] : nil
-  }
-}
-
 /// The rules by which one queue may have lost a message, each O(log n) per message.
 ///
 /// The length limit is in `Backlog`.
@@ -111,8 +89,9 @@ struct QueueDrops: Sendable {
     var all = FirstReceipts()
     var byPublisher: [ClientID: FirstReceipts] = [:]
     for trace in received {
-      all.append(trace)
-      if canSplit { byPublisher[trace.publisher, default: FirstReceipts()].append(trace) }
+      let (from, to) = (trace.invokedAt, trace.firstReceivedAt)
+      all.append(from, receivedAt: to)
+      if canSplit { byPublisher[trace.publisher, default: .init()].append(from, receivedAt: to) }
     }
     receipts = all
     receiptsByPublisher = byPublisher

@@ -6,18 +6,32 @@ import Record
 /// The purges and deletes of one queue, and the missing messages that they explain; instants in
 /// nanoseconds.
 ///
-/// - An answered purge explains as many messages as it counted, among those that were published
-///   before its answer and that no consumer had discarded. An indeterminate one explains any
-///   number, and so does one that a failure reached, since a channel may then have repeated it.
+/// - A purge explains as many messages as it counted, among those that were published before its
+///   answer and that no consumer had discarded. It may have removed more if it was indeterminate,
+///   or if a failure reached it, since a channel may then have repeated it.
 /// - A delete explains the messages that were published before the queue was declared again, unless
-///   they had left the queue long before.
+///   later ones had passed them long before.
 struct Removals {
   struct Removal {
     let exemption: Exemption
     let from: Int64
     let until: Int64
-    /// Nil for any number.
-    let count: Int?
+    /// How many messages it is known to have removed; nil for all that the queue had.
+    var count: Int?
+    var mayExceedCount = false
+  }
+
+  /// How well the history supports that a removal took a message.
+  enum Support: Comparable {
+    /// The message had left the queue, unless the queue withheld it from its consumers.
+    case contradicted
+    case possible
+    case evident
+  }
+
+  struct Explanation {
+    let removal: Removal
+    let support: Support
   }
 
   /// How long a node may take to learn of a new queue.
@@ -25,6 +39,7 @@ struct Removals {
   private static let transit = FaultEffects.transit.nanoseconds
 
   private(set) var all: [Removal] = []
+  let passOvers: PassOvers
   private let place: Int
   private let record: HistoryRecord
   private let disturbances: FaultEffects
@@ -33,18 +48,19 @@ struct Removals {
     (self.place, self.record) = (place, record)
     let operations = record.queues[place].operations
     disturbances = effects.only(.disturbances, in: record.scopes(onRouteFrom: place))
+    passOvers = PassOvers(in: place, of: record, disturbances: disturbances)
     for (number, operation) in operations.enumerated() where operation.stage != .fail {
       var until = operation.endedAt
       if operation.stage == .info {
         until = disturbances.arrival(ofSentAt: until.instant).nanoseconds
       }
       if operation.action == .purge {
-        let isCounted = !disturbances.only(.failures).occur(
+        let hasFailure = disturbances.only(.failures).occur(
           between: operation.invokedAt, and: until)
         all.append(
           Removal(
             exemption: .purged, from: operation.invokedAt, until: until,
-            count: isCounted ? operation.removed : nil))
+            count: operation.removed ?? 0, mayExceedCount: hasFailure || operation.removed == nil))
       } else if operation.action == .delete {
         // An operator repeats a declaration that a fault may have undone.
         let declared = operations[(number + 1)...].prefix { $0.action == .declare }.last {
@@ -53,36 +69,43 @@ struct Removals {
         all.append(
           Removal(
             exemption: .deletedQueue, from: operation.invokedAt,
-            until: max(until, declared.map { $0.endedAt + Self.propagation } ?? .max), count: nil))
+            until: max(until, declared.map { $0.endedAt + Self.propagation } ?? .max)))
       }
     }
   }
 
-  /// The removal that explains each of these messages, if any does.
-  func explain(_ passages: [Passage]) -> [MessageID: Removal] {
+  /// The removal that best explains each of these messages, if any does.
+  func explain(_ passages: [Passage]) -> [MessageID: Explanation] {
     // A witnessed message was dropped, and a dead letter has left the queue.
     var open = passages.inPublishOrder.filter {
       record.witnessedDrops[$0.published.message] == nil && $0.lastHop ?? 0 == 0
     }
-    var explained: [MessageID: Removal] = [:]
+    var explained: [MessageID: Explanation] = [:]
     for removal in all {
-      let fitting = open.filter { passage in
-        guard passage.published.invokedAt <= removal.until else { return false }
-        return removal.exemption == .purged
-          ? canPurge(passage, removal) : canDelete(passage, removal)
+      var counted = removal.count
+      for passage in open.reversed() where canTake(passage, removal) {
+        var support = support(for: passage, before: removal)
+        if let left = counted, support != .contradicted {
+          guard left > 0 || removal.mayExceedCount else { continue }
+          (counted, support) = left > 0 ? (left - 1, .evident) : (0, .possible)
+        }
+        let message = passage.published.message
+        if explained[message].map({ $0.support < support }) ?? true {
+          explained[message] = Explanation(removal: removal, support: support)
+        }
       }
-      for passage in fitting.suffix(removal.count ?? .max) {
-        explained[passage.published.message] = removal
-      }
-      open.removeAll { explained[$0.published.message] != nil }
+      open.removeAll { explained[$0.published.message]?.support == .evident }
     }
     return explained
   }
 
-  private func canPurge(_ passage: Passage, _ purge: Removal) -> Bool {
-    guard let copy = passage.copies[0] else {
-      return purge.count != nil || !hadLeft(passage, purge)
-    }
+  private func canTake(_ passage: Passage, _ removal: Removal) -> Bool {
+    guard passage.published.invokedAt <= removal.until else { return false }
+    guard let copy = passage.copies[0] else { return true }
+    return removal.exemption == .purged ? canPurge(copy, removal) : canDelete(copy, removal)
+  }
+
+  private func canPurge(_ copy: MessageCopy, _ purge: Removal) -> Bool {
     // A client learns of the end of its session later than the broker.
     let returnedAt = copy.returnedAt ?? .max
     let isReturned =
@@ -98,8 +121,7 @@ struct Removals {
     return isReturned && copy.lastSeenAt - Self.transit <= purge.until
   }
 
-  private func canDelete(_ passage: Passage, _ delete: Removal) -> Bool {
-    guard let copy = passage.copies[0] else { return !hadLeft(passage, delete) }
+  private func canDelete(_ copy: MessageCopy, _ delete: Removal) -> Bool {
     guard copy.lastSeenAt - Self.transit <= delete.until else { return false }
     guard let discardedAt = copy.finish?.endedAt else { return true }
     return delete.from <= discardedAt + Self.transit || keepsDeadLetters
@@ -107,37 +129,25 @@ struct Removals {
   }
 
   /// Whether dead letters may wait in the queue for room in theirs.
-  private var keepsDeadLetters: Bool {
+  var keepsDeadLetters: Bool {
     let target = record.header.queues[place].deadLetters
     return target.flatMap(record.criteria.allowance)?.policy.hasLengthLimit == true
   }
 
-  /// Whether a later message was delivered in place of an undelivered one before the removal, while
-  /// nothing can have delivered that one unseen.
-  private func hadLeft(_ passage: Passage, _ removal: Removal) -> Bool {
-    let queue = record.queues[place]
-    let (from, before) = (passage.published.invokedAt, removal.from - Self.transit)
-    guard let confirmedAt = passage.endedAt, confirmedAt < before, !keepsDeadLetters,
-      record.criteria.allowance(of: queue.id)?.keepsOrder != false,
-      !disturbances.occur(between: from, and: removal.until)
-    else { return false }
-    let later = queue.holds.lazy.map { record.holds[Int($0)] }.first {
-      $0.message >= 0 && record.messages[Int($0.message)].invokedAt > confirmedAt
+  private func support(for passage: Passage, before removal: Removal) -> Support {
+    var placedAt = passage.endedAt ?? .max
+    let copy = passage.copies[0]
+    if let copy {
+      let seenAt = max(copy.lastSeenAt, copy.returnedAt ?? .min, copy.finish?.endedAt ?? .min)
+      placedAt = copy.isHeld ? .max : seenAt + Self.transit
     }
-    guard let passedAt = later?.receivedAt, passedAt < before else { return false }
-    return !record.interruptsConsumer(of: place, between: from, and: passedAt)
-  }
-}
-
-extension HistoryRecord {
-  /// Whether a consumer was cancelled or lost at about this time, so that a delivery may have been
-  /// requeued unseen.
-  func interruptsConsumer(of queue: Int, between start: Int64, and end: Int64) -> Bool {
-    let margin = FaultEffects.transit.nanoseconds
-    let period = (start - margin)...(max(start, end) + margin)
-    return queues[queue].consumerLosses.contains(where: period.contains)
-      || queues[queue].requests.contains {
-        requests[Int($0)].kind == .cancel && period.contains(requests[Int($0)].invokedAt)
-      }
+    let canDrop = record.criteria.allowance(of: record.queues[place].id)?.policy.canDrop == true
+    if removal.exemption == .deletedQueue, keepsDeadLetters, canDrop || copy?.finish != nil {
+      return .evident
+    }
+    let (message, before) = (passage.published, removal.from - Self.transit)
+    guard passOvers.first(of: message, placedAt: placedAt) ?? .max < before else { return .evident }
+    let leftAt = passOvers.departure(of: message, placedAt: placedAt) ?? .max
+    return leftAt < before ? .contradicted : .possible
   }
 }

@@ -12,6 +12,9 @@ struct TracedDrops {
     case consumed
     /// By a limit or an expiry, at this time.
     case dropped(at: Instant?)
+    case purged
+    /// It stayed until the queue's log ended.
+    case kept
     case neverEnqueued
   }
 
@@ -30,6 +33,9 @@ struct TracedDrops {
       let isComplete = locator.hasEveryEntry(of: queue.name)
       for (message, found) in zip(messages, locator.locateWithTimes(messages, in: queue.name)) {
         switch found?.location {
+        case .removed(_, _, let command)? where command.hasPrefix("{purge}"):
+          removals[message] = .purged
+        case .enqueued? where isComplete: removals[message] = .kept
         case .removed?:
           let time = found?.unixMilliseconds.map {
             Instant(unixMilliseconds: $0, origin: record.header.originUnixNanoseconds)
@@ -52,6 +58,8 @@ struct TracedDrops {
     switch removals[message] {
     case .consumed?: exemption == .automaticAcks
     case .dropped?: exemption.fate == .droppedByPolicy && !hasDeadLetterQueue
+    case .purged?: exemption == .purged
+    case .kept?: exemption == .deletedQueue
     case .neverEnqueued?, nil: false
     }
   }

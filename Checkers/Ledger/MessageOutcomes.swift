@@ -151,7 +151,7 @@ struct MessageOutcomes {
       ledgers[place].totals.allowsPolicyDrops = allowances.contains { $0.policy.canDrop }
       ledgers[place].totals.allowsClientLosses = allowances.contains { $0.clientsCanLose }
     }
-    let removed = allowRemovals(under: effects)
+    let (removed, possiblyRemoved) = allowRemovals(under: effects)
     let passages = missing.flatMap(\.unexplained)
     if passages.isEmpty { return }
     let log = DropLog(record, faults: models.drops, under: effects)
@@ -174,24 +174,39 @@ struct MessageOutcomes {
       return ExemptionCount(exemption, count: 1, hasEvidence: hasEvidence)
     }
     allowHandovers(in: log, traced: traced)
+    if !possiblyRemoved.isEmpty { allow { possiblyRemoved[$1] } }
   }
 
-  /// Returns, by queue, when the messages that an operator removed can have been in it.
-  private mutating func allowRemovals(under effects: FaultEffects) -> [[Backlog.Stay]] {
+  /// Returns, by queue, when the messages that an operator removed can have been in it. The
+  /// removals without evidence are returned too, since another cause may have some.
+  private mutating func allowRemovals(under effects: FaultEffects)
+    -> (stays: [[Backlog.Stay]], possible: [MessageID: ExemptionCount])
+  {
     var stays = ledgers.map { _ in [Backlog.Stay]() }
     var explained: [MessageID: ExemptionCount] = [:]
     for place in ledgers.indices where !record.queues[place].operations.isEmpty {
       let removals = Removals(of: place, in: record, under: effects)
-      let causes = removals.explain(missing[place].unexplained)
+      let passages = missing[place].unexplained
+      let causes = removals.explain(passages)
       if !removals.all.isEmpty { ledgers[place].totals.allowsClientLosses = true }
-      for published in missing[place].unexplained.map(\.published) {
-        guard let removal = causes[published.message] else { continue }
-        explained[published.message] = .init(removal.exemption, count: 1, hasEvidence: true)
-        stays[place].append(Backlog.Stay(from: published.invokedAt, until: removal.until))
+      let doubtful = passages.filter {
+        causes[$0.published.message]?.support ?? .evident < .evident
+      }
+      let traced = TracedDrops(doubtful, in: record)
+      for published in passages.map(\.published) {
+        let message = published.message
+        guard let cause = causes[message], !traced.refutesExemptions(of: message) else { continue }
+        let exemption = cause.removal.exemption
+        let hasEvidence =
+          cause.support == .evident
+          || traced.proves(exemption, of: message, hasDeadLetterQueue: false)
+        guard hasEvidence || cause.support == .possible else { continue }
+        explained[message] = .init(exemption, count: 1, hasEvidence: hasEvidence)
+        stays[place].append(Backlog.Stay(from: published.invokedAt, until: cause.removal.until))
       }
     }
-    if !explained.isEmpty { allow { explained[$1] } }
-    return stays
+    if !explained.isEmpty { allow { explained[$1].flatMap { $0.hasEvidence ? $0 : nil } } }
+    return (stays, explained.filter { !$0.value.hasEvidence })
   }
 
   private mutating func allowHandovers(in log: DropLog, traced: TracedDrops) {

@@ -34,15 +34,37 @@ struct Occupancy {
       return max(dropped, last?.receivedAt ?? .min)
     }
     if let last, last.isAcked { return last.receivedAt }
+    var leftAt = Int64.max
     if last == nil {
       let mayBeGone = queue.plan.dropPolicy.canDrop || queue.usage.isEmptied
       if message.hasFailed || message.flags.contains(.nacked) { return nil }
-      if !message.isConfirmed, !mayBeGone { return nil }
+      if !message.isConfirmed, !mayBeGone || wasRejected(number, by: queue, removals) { return nil }
+      leftAt = passOver(of: message, removals) ?? .max
     }
     // Only a removal that follows all that is known of it has definitely taken it.
     let lostAt = last.flatMap { queue.record.sessions[Int($0.session)].lostAt }
     let known = last.map { $0.end == .abandoned ? lostAt ?? .max : $0.endedAt } ?? message.endedAt
-    return removals.all.first { $0.from > known }?.until ?? .max
+    return min(leftAt, removals.all.first { $0.from > known }?.until ?? .max)
+  }
+
+  /// By when a message that nobody received was definitely not in its queue.
+  private static func passOver(of message: MessageRecord, _ removals: Removals) -> Int64? {
+    guard message.outcome != .pending, !removals.keepsDeadLetters else { return nil }
+    let placedAt = message.endedAt + (message.isConfirmed ? 0 : FaultEffects.transit.nanoseconds)
+    return removals.passOvers.departure(of: message, placedAt: placedAt)
+  }
+
+  /// Whether a message never entered its queue: it is not there, and it cannot have left unseen.
+  static func wasRejected(_ number: Int32, by queue: UsedQueue, _ removals: Removals) -> Bool {
+    let message = queue.record.messages[Int(number)]
+    let hasWitness = queue.recorded.hasDropWitness || queue.plan.options.deadLetters != nil
+    guard message.last < 0, queue.dropTime(of: number) == nil,
+      hasWitness || !queue.plan.dropPolicy.canDrop,
+      queue.record.criteria.allowance(of: queue.plan.id)?.acknowledgesAutomatically != true,
+      let absentAt = passOver(of: message, removals) ?? queue.recorded.proofs.last
+    else { return false }
+    return queue.isCalm(from: message.invokedAt, to: absentAt)
+      && !removals.all.contains { $0.from <= absentAt && message.invokedAt <= $0.until }
   }
 
   /// Whether the queue may have held `count` messages at some time in a period.

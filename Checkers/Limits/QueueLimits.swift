@@ -33,7 +33,8 @@ package struct QueueLimits: RecordChecker {
   package static func check(_ record: HistoryRecord, _ shared: Analyses) -> CheckerReport {
     let findings = UsedQueue.all(in: record, shared).map { queue in
       var checker = QueueLimits(queue, shared)
-      checker.checkFirstDeliveries()
+      checker.checkDeliveries()
+      checker.checkConfirms()
       for number in queue.recorded.messages {
         checker.checkRedeliveries(of: number)
         checker.checkNack(of: number, lag: shared.lag)
@@ -61,9 +62,12 @@ package struct QueueLimits: RecordChecker {
 
   // MARK: - What a limit must remove
 
-  private mutating func checkFirstDeliveries() {
-    for (hold, message) in queue.firstDeliveries
-    where message.isConfirmed && queue.isCalm(from: message.invokedAt, to: hold.receivedAt) {
+  private mutating func checkDeliveries() {
+    for hold in queue.recorded.holds.map({ record.holds[Int($0)] }) where hold.message >= 0 {
+      let message = record.messages[Int(hold.message)]
+      guard message.isConfirmed, !hold.isOnLostSession,
+        queue.isCalm(from: message.invokedAt, to: hold.receivedAt)
+      else { continue }
       judged += 1
       let isLimited = periods.apply(from: message.invokedAt, to: hold.receivedAt)
       let sent = record.sent(hold)
@@ -74,7 +78,9 @@ package struct QueueLimits: RecordChecker {
       {
         let problem = "although its TTL of \(ttl.roundedText) had passed"
         log.add(record.witness(of: hold, since: message.confirmedAt, "\(problem)"))
-      } else if isLimited, let limit = exactLength, isFollowed(message, by: limit, before: sent) {
+      } else if isLimited, hold.isFirst, let limit = exactLength,
+        isFollowed(message, by: limit, before: sent)
+      {
         let problem = "although \(limit) later messages had filled its queue"
         log.add(record.witness(of: hold, since: message.confirmedAt, "\(problem)"))
       }
@@ -93,6 +99,29 @@ package struct QueueLimits: RecordChecker {
     let first = all.firstPlace { record.messages[Int($0)].invokedAt <= message.confirmedAt }
     let later = all[first...].lazy.map { record.messages[Int($0)] }.prefix { $0.invokedAt < end }
     return later.filter { $0.confirmedAt < end }.prefix(count).count == count
+  }
+
+  /// A queue that rejects publishes may take those in flight, but none once it has been over its
+  /// limit for a while.
+  private mutating func checkConfirms() {
+    guard policy.rejectsPublishes, let limit = policy.maxLength.map({ $0 * periods.factor }) else {
+      return
+    }
+    let waits = queue.firstDeliveries.compactMap { hold, message -> ClosedRange<Int64>? in
+      let (from, to) = (message.confirmedAt, record.sent(hold))
+      return from < to && from + Self.tolerance < to && queue.isCalm(from: from, to: to)
+        ? from + Self.tolerance...to : nil
+    }
+    for message in queue.recorded.messages.map({ record.messages[Int($0)] })
+    where message.isConfirmed && message.flags.contains(.numbered) {
+      let (from, to) = (message.invokedAt, message.confirmedAt)
+      let ready = waits.count { $0.lowerBound < from && to < $0.upperBound }
+      guard ready > limit, periods.apply(from: from - Self.unblocking, to: to) else { continue }
+      add(
+        message, at: to,
+        "was confirmed, although \(ready) messages were ready in \(queue.plan.name), which "
+          + "rejects publishes at \(limit)")
+    }
   }
 
   private mutating func checkRedeliveries(of number: Int32) {
@@ -115,11 +144,17 @@ package struct QueueLimits: RecordChecker {
 
   // MARK: - What needs a cause
 
-  /// A quorum queue goes on rejecting until it is a fifth below its limit.
+  /// A quorum queue goes on rejecting until it is a fifth below its limit. A refused commit is a
+  /// rejection too, and so is a publish without confirms that never entered the queue.
   private mutating func checkNack(of number: Int32, lag: HarnessLag) {
     let message = record.messages[Int(number)]
-    guard message.outcome == .nacked, message.flags.contains(.nacked) else { return }
-    let (from, to) = (message.invokedAt - Self.unblocking, message.endedAt)
+    let isSilent =
+      policy.rejectsPublishes && message.flags.contains(.closedInOrder)
+      && Occupancy.wasRejected(number, by: queue, removals)
+    let isRefused = message.flags.contains(.nacked) || !message.flags.contains(.numbered)
+    guard isSilent || message.outcome == .nacked && isRefused else { return }
+    let from = message.invokedAt - Self.unblocking
+    let to = message.endedAt + (isSilent ? Self.tolerance : 0)
     let mayBeFull =
       policy.rejectsPublishes && periods.mayApply(from: from, to: to)
       && occupancy.mayReach((capacity ?? 0) * 7 / 10, from: from, to: to)
@@ -131,18 +166,34 @@ package struct QueueLimits: RecordChecker {
     else { return }
     let isLimited = policy.rejectsPublishes && periods.mayApply(from: from, to: to)
     let state = isLimited ? "was not full" : "had no length limit that rejects publishes"
-    add(message, at: to, "was nacked at \(to.instant.text), although \(queue.plan.name) \(state)")
+    let fate = isSilent ? "never arrived" : "was nacked at \(to.instant.text)"
+    add(message, at: to, "\(fate), although \(queue.plan.name) \(state)")
   }
 
   private mutating func checkDrop(of number: Int32) {
     let message = record.messages[Int(number)]
-    guard let at = queue.dropTime(of: number), queue.isCalm(from: message.invokedAt, to: at),
-      !hasCause(toDrop: message, by: at)
+    guard let at = queue.dropTime(of: number), queue.isCalm(from: message.invokedAt, to: at)
     else { return }
+    if isConsumed(message) {
+      return add(
+        message, at: at, "was dead-lettered by \(at.instant.text), although it was acked")
+    }
+    if hasCause(toDrop: message, by: at) { return }
     add(
       message, at: at,
       "was dead-lettered by \(at.instant.text), although nobody had discarded it and it had "
         + "reached no limit of \(queue.plan.name)")
+  }
+
+  /// Whether its last delivery was acked, and neither the end of its session nor a consumer timeout
+  /// can have voided that.
+  private func isConsumed(_ message: MessageRecord) -> Bool {
+    guard message.last >= 0, case let last = record.holds[Int(message.last)], last.end == .acked,
+      record.criteria.consumerTimeouts[queue.plan.id] == nil
+    else { return false }
+    let arrivedAt = last.endedAt + FaultEffects.transit.nanoseconds
+    return record.aliveUntil(last.session) > arrivedAt
+      && queue.isCalm(from: message.invokedAt, to: arrivedAt)
   }
 
   private func hasCause(toDrop message: MessageRecord, by end: Int64) -> Bool {
@@ -166,8 +217,16 @@ package struct QueueLimits: RecordChecker {
       return true
     }
     guard let limit = policy.deliveryLimit else { return isDiscarded }
-    return isDiscarded || deliveries > limit
-      || record.interruptsConsumer(of: queue.place, between: start, and: end)
+    return isDiscarded || deliveries + unseenDeliveries(from: start, to: end) > limit
+  }
+
+  /// Outside disturbances, only a cancel or the end of a session requeues a delivery unseen.
+  private func unseenDeliveries(from start: Int64, to end: Int64) -> Int {
+    let period = (start - Self.tolerance)...(max(start, end) + Self.tolerance)
+    return queue.recorded.consumerLosses.count(where: period.contains)
+      + queue.recorded.requests.lazy.map { record.requests[Int($0)] }.count {
+        $0.kind == .cancel && $0.invokedAt <= end && start <= $0.endedAt
+      }
   }
 
   private mutating func add(_ message: MessageRecord, at end: Int64, _ problem: String) {

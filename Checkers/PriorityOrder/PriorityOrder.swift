@@ -7,7 +7,8 @@ package import Record
 /// Checks the order of first deliveries from a queue whose messages have priorities.
 ///
 /// At one consumer, a message that was confirmed before another was published must come first if
-/// both are of one level. Where levels are strict, it must also come first if its level is higher.
+/// both are of one level. Where levels are strict, it must also come before any message of a lower
+/// level that was sent after its confirm.
 package enum PriorityOrder: RecordChecker {
   package static let name = "priority-order"
   package static let guarantees: [Guarantee] = [.priorityOrder]
@@ -29,23 +30,32 @@ package enum PriorityOrder: RecordChecker {
       return hasLevels ? Int(priority) : 0
     }
     var (log, pairs) = (queue.makeLog(), 0)
-    // By session and level: the delivered message that was published last.
-    var newest: [Int32: [MessageRecord?]] = [:]
-    let none = [MessageRecord?](repeating: nil, count: Int(MessageMarks.highestPriority) + 1)
+    // By session and level: the delivered message that was published last, and the latest send.
+    var newest: [Int32: [(message: MessageRecord, sentAt: Int64)?]] = [:]
+    let levels = Int(MessageMarks.highestPriority) + 1
     for (hold, message) in queue.firstDeliveries {
       let own = level(of: message)
-      var seen = newest[hold.session] ?? none
-      let rivals = seen[(hasTwoLevels ? own : 0)...own].compactMap(\.self)
-      if !rivals.isEmpty, queue.isCalm(from: message.invokedAt, to: hold.receivedAt) {
+      var seen = newest[hold.session] ?? Array(repeating: nil, count: levels)
+      let lower = hasTwoLevels ? [] : seen[..<own].compactMap(\.self)
+      if seen[own] != nil || !lower.isEmpty,
+        queue.isCalm(from: message.invokedAt, to: hold.receivedAt)
+      {
         pairs += 1
-        if let other = rivals.first(where: { $0.invokedAt > message.confirmedAt }) {
-          log.add(
-            queue.record.witness(
-              of: hold, since: message.confirmedAt,
-              "overtaken by \(other.message), which was published later without a higher priority"))
+        var problem: String?
+        if let other = seen[own]?.message, other.invokedAt > message.confirmedAt {
+          problem = "overtaken by \(other.message), which was published later at the same level"
+        } else if lower.contains(where: { $0.sentAt > message.confirmedAt }) {
+          problem = "behind a message of a lower priority that was sent after its confirm"
+        }
+        if let problem {
+          log.add(queue.record.witness(of: hold, since: message.confirmedAt, "\(problem)"))
         }
       }
-      if seen[own]?.invokedAt ?? .min < message.invokedAt { seen[own] = message }
+      let last = seen[own] ?? (message, .min)
+      seen[own] = (
+        last.message.invokedAt < message.invokedAt ? message : last.message,
+        max(last.sentAt, message.invokedAt, queue.record.sent(hold))
+      )
       newest[hold.session] = seen
     }
     return queue.finding(.priorityOrder, log, over: Exercise(.orderedPairs, pairs), shared)

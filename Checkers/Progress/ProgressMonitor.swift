@@ -235,7 +235,9 @@ struct ProgressMonitor: Sendable {
       let isAck = message.flags.contains(.acked) && !isReturned
       guard step == .answered, isAck || expectsNacks[queue] else { return }
       succeed(client)
-      if isAck { lastConfirm = now } else { acceptedNacks[queue] += 1 }
+      guard !isAck else { return lastConfirm = now }
+      acceptedNacks[queue] += 1
+      queues[queue].reject(at: now)
     }
   }
 

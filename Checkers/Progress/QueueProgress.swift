@@ -38,12 +38,17 @@ struct QueueProgress: Sendable {
   /// Confirmed messages that were published after the last delivery.
   private var undelivered = 0
   private var undeliveredSince: Instant?
+  /// If a queue with behaviours can drop them: when the first of them was published, and the latest
+  /// few.
+  private var droppable: (first: Instant, latest: [Instant])?
 
   init(_ plan: QueuePlan, rules: Rules) {
     self.plan = plan
     deliversToOneConsumer = plan.deliversToOneConsumer
     takesTurns = rules.findsStalledClients && plan.kind != .stream && !plan.deliversToOneConsumer
-    canDrop = plan.dropPolicy.messageTTL != nil || plan.dropPolicy.hasLengthLimit
+    let policy = plan.dropPolicy
+    canDrop =
+      policy.messageTTL != nil || (plan.usage == nil ? policy.hasLengthLimit : policy.dropsHead)
   }
 
   var backlog: Int { confirmed - firstDeliveries }
@@ -53,7 +58,19 @@ struct QueueProgress: Sendable {
 
   mutating func confirm(publishedAt: Instant, at now: Instant, calmSince: Instant) {
     confirmed += 1
-    guard !canDrop, publishedAt > lastDelivery, publishedAt >= calmSince else { return }
+    guard publishedAt > lastDelivery, publishedAt >= calmSince else { return }
+    guard canDrop else { return countUndelivered(at: now) }
+    guard plan.usage != nil else { return }
+    let (first, latest) = droppable ?? (publishedAt, [])
+    droppable = (first, latest.suffix(Self.fewestUndelivered - 1) + [publishedAt])
+  }
+
+  /// A nack at the length limit shows that the undelivered messages are still ready.
+  mutating func reject(at now: Instant) {
+    if plan.usage != nil, undelivered > 0 { countUndelivered(at: now) }
+  }
+
+  private mutating func countUndelivered(at now: Instant) {
     undelivered += 1
     if undelivered == Self.fewestUndelivered { undeliveredSince = now }
   }
@@ -74,6 +91,7 @@ struct QueueProgress: Sendable {
   mutating func restartClock() {
     undelivered = 0
     undeliveredSince = nil
+    droppable = nil
   }
 
   mutating func sample(at now: Instant) {
@@ -98,6 +116,11 @@ struct QueueProgress: Sendable {
     if let undeliveredSince {
       let start = max(idle.since, undeliveredSince)
       if now - start >= deadline { return (.noDeliveries, start) }
+    }
+    // No limit drops a message that an idle consumer can take.
+    if let (first, latest) = droppable, latest.count == Self.fewestUndelivered {
+      let start = max(idle.since, first)
+      if latest[0] - start >= deadline { return (.noDeliveries, start) }
     }
     if plan.kind == .stream {
       let isStarved = confirmed - idle.deliveries >= 100 && now - idle.since >= deadline

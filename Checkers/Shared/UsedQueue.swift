@@ -31,7 +31,7 @@ struct UsedQueue {
   /// The deliveries that were definitely the first of their message, in the order of their arrival.
   var firstDeliveries: [(hold: Hold, message: MessageRecord)] {
     recorded.holds.map { record.holds[Int($0)] }
-      .filter { $0.message >= 0 && $0.previous < 0 && !$0.isFlagged && !$0.isOnLostSession }
+      .filter { $0.message >= 0 && $0.isFirst && !$0.isOnLostSession }
       .map { ($0, record.messages[Int($0.message)]) }
   }
 
@@ -61,4 +61,9 @@ struct UsedQueue {
     shared.vacuity.finding(
       guarantee, of: plan.id, log, confirmed: recorded.confirmed, exercises: [exercise])
   }
+}
+
+extension Hold {
+  /// Whether it was definitely the first delivery of its message.
+  var isFirst: Bool { previous < 0 && !isFlagged }
 }

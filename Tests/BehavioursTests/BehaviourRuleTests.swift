@@ -71,12 +71,6 @@ import Workloads
     #expect(try run.violations() == (isOwed ? [.atLeastOnce] : []))
   }
 
-  @Test func aQueueThatRejectsPublishesOwesNothingForAClose() throws {
-    var run = BehaviourStory([.init("unconfirmed-publishers", 5), .init("reject-publish", 1)])
-    _ = run.publishWithoutConfirm(endingAs: .info(.closedInOrder))
-    #expect(try run.violations() == [])
-  }
-
   /// Whether a message of the lowest priority may overtake an older one of the highest.
   @Test(arguments: [
     (QueueKind.plain, "4.2.5", false), (.quorum, "3.13.7", false), (.quorum, "4.2.5", true),

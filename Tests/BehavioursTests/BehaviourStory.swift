@@ -36,10 +36,9 @@ struct BehaviourStory {
         name: plan.name, seed: 1, system: "rabbitmq \(version)", originUnixNanoseconds: 0,
         nodes: plan.nodes, queues: plan.queueDescriptions, clients: clients))
     for node in plan.nodes { poll(node) }
-
   }
 
-  private mutating func poll(_ node: NodeID) {
+  mutating func poll(_ node: NodeID) {
     var state = NodeState()
     (state.hasProcess, state.isPortOpen, state.isServing) = (true, true, true)
     story.add(.broker(BrokerEvent(kind: .nodeState, node: node, evidence: .node(state))))
@@ -88,9 +87,13 @@ struct BehaviourStory {
     }
   }
 
+  mutating func bindWitness() {
+    story.add(.broker(BrokerEvent(.bound, on: NodeID(1), of: QueueID(0))))
+  }
+
   /// Reports a drop as the witness does.
   mutating func witnessDrop(of message: MessageID) {
-    story.add(.broker(BrokerEvent(.bound, on: NodeID(1), of: QueueID(0))))
+    bindWitness()
     story.add(.broker(BrokerEvent(.dropped(message), on: NodeID(1), of: QueueID(0))))
   }
 

@@ -48,6 +48,27 @@ import Workloads
     #expect(occurrences != nil && (occurrences != .count(0) || Self.needingFaults.contains(name)))
   }
 
+  /// The truth is the edit itself: a message that was owed and acked is erased from a calm run.
+  /// Only a delete could have removed it without a trace.
+  @Test(arguments: 1...12 as ClosedRange<UInt64>)
+  func anErasedMessageIsMissedUnderAnyBehaviours(seed: UInt64) async throws {
+    var options = PlanOptions()
+    (options.kinds, options.load, options.seed) = ([.quorum], .seconds(16), seed)
+    options.use(GeneratedWorkload.self)
+    options.unsupportedBehaviours = Self.unsupported + ["redeclares-ns"]
+    let plan = options.plan()
+    let passes = try await onOwnThread {
+      let history = try Self.simulate(plan).history
+      let victims = history.owedAndAcked(mayReject: plan.queues[0].dropPolicy.rejectsPublishes)
+      try #require(!victims.isEmpty)
+      return try victims.filter { message in
+        try HistoryJudge.judge(history.erasingDeliveries(of: message), plan: plan).run.queues
+          .allSatisfy { $0.verdict == .valid }
+      }
+    }
+    #expect(passes == [], "\(plan.queues[0].usage?.behaviours.map(\.name) ?? [])")
+  }
+
   @Test func generatedPlansRaiseNoFalseAlarm() async throws {
     var (total, unknown) = (0, 0)
     for seed in Self.first..<Self.first + Self.count {
@@ -67,5 +88,57 @@ import Workloads
     }
     print("\(Self.count) generated plans: \(unknown) of \(total) queues unknown")
     if Self.count >= 100 { #expect(unknown * 20 < total) }
+  }
+}
+
+extension History {
+  /// The middle one of each publisher's messages that were confirmed, committed or closed in order,
+  /// and then delivered once and acked by themselves.
+  fileprivate func owedAndAcked(mayReject: Bool) -> [MessageID] {
+    var (publishes, owed) = ([OperationID: MessageID](), [MessageID]())
+    var (receipts, acks) = ([Receipt](), Set<[UInt64]>())
+    for timed in events {
+      switch timed.event {
+      case .invoked(let call):
+        if case .publish(let message) = call.action { publishes[call.operation] = message }
+      case .completed(let operation, let outcome)
+      where outcome == .ok(.confirmed) || outcome == .info(.closedInOrder) && !mayReject:
+        owed += publishes[operation].map { [$0] } ?? []
+      case .settled(let settled) where settled.kind == .ack && !settled.multiple:
+        acks.insert([UInt64(settled.session.rawValue), settled.tag])
+      default: receipts += timed.event.receipt.map { [$0] } ?? []
+      }
+    }
+    let byMessage = Dictionary(grouping: receipts, by: \.message)
+    let acked = owed.filter { message in
+      let own = byMessage[message] ?? []
+      return own.count == 1 && acks.contains([UInt64(own[0].session.rawValue), own[0].tag])
+    }
+    return acked.grouped(by: \.client).map { $0[$0.count / 2] }
+  }
+
+  fileprivate func erasingDeliveries(of message: MessageID) -> History {
+    let receipt = events.lazy.compactMap(\.event.receipt).first { $0.message == message }
+    var edited = self
+    edited.events = events.compactMap { timed in
+      switch timed.event {
+      case .settled(let settled) where settled.session == receipt?.session:
+        settled.tag == receipt?.tag ? nil : timed
+      case .completed(let operation, _) where timed.event.receipt == receipt:
+        TimedEvent(at: timed.at, .completed(operation, .ok(.empty)))
+      default: timed.event.receipt == receipt ? nil : timed
+      }
+    }
+    return edited
+  }
+}
+
+extension Event {
+  fileprivate var receipt: Receipt? {
+    switch self {
+    case .delivered(let delivery): delivery.receipt
+    case .completed(_, .ok(.message(let receipt))): receipt
+    default: nil
+    }
   }
 }

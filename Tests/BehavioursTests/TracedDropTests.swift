@@ -45,6 +45,20 @@ import Workloads
     #expect(try run.queues(trace: text)[0].finding(.atLeastOnce)?.judgement.verdict == verdict)
   }
 
+  @Test(arguments: [(true, Verdict.valid), (false, .invalid)])
+  func aPassedMessageIsDeletedOnlyIfTheQueueStillHadIt(isEnqueued: Bool, verdict: Verdict) throws {
+    var run = BehaviourStory([.init("redeclares", time: .seconds(40))])
+    let missing = run.publish()
+    run.process(run.publish())
+    run.story.lose(session: 2)
+    run.story.wait(.seconds(10))
+    for action in [OperatorAction.delete, .declare] { run.operate(action) }
+    let other: Entry = ("other", "{noop}", "")
+    let entries = [other, isEnqueued ? ("enqueue", "\(missing.rawValue)", "") : other, other]
+    let text = trace(entries, of: run.plan.queues[0].name)
+    #expect(try run.queues(trace: text)[0].finding(.atLeastOnce)?.judgement.verdict == verdict)
+  }
+
   @Test func aBoundQueueHasTheMessagesOfItsOriginalPublisher() throws {
     var options = PlanOptions()
     options.kinds = [.quorum]

@@ -180,12 +180,13 @@ extension TestPlan {
     return queueAllowances.contains { $0.queue == queue && ($0.canLose || $0.retention != nil) }
   }
 
-  /// Whether it allows something that counts as a violation in a history without a plan.
+  /// Whether it allows something that counts as a violation in a history without a plan, or has
+  /// behaviours with rules of their own.
   package var isNeededToCheckHistory: Bool {
     !queueAllowances.isEmpty || !consumerTimeouts.isEmpty
       || queues.contains { queue in
         mayDrop(from: queue.id) || !queue.declaredDeliveryLimits.isEmpty
-          || queue.options.deadLetters != nil
+          || queue.options.deadLetters != nil || queue.usage != nil
       }
   }
 }

@@ -1,0 +1,185 @@
+import Environment
+import Harness
+import Judging
+import Operations
+import Testing
+import Workloads
+
+@testable import Stories
+
+/// What a behaviour permits ends where its cause does.
+@Suite struct PermissionBoundsTests {
+  private static let redeclares = WorkloadSettings.Entry("redeclares", time: .seconds(40))
+  private static let purges = WorkloadSettings.Entry("purges", time: .seconds(10))
+  private static let ttl = WorkloadSettings.Entry("message-ttl", time: .seconds(1))
+
+  enum Circumstance: CaseIterable { case none, failure, priorities, requeue, cancel, manyCancels }
+
+  // MARK: - Purges and deletes
+
+  @Test(arguments: Circumstance.allCases, [OperatorAction.delete, .purge])
+  func aRemovalExplainsNoEarlierLoss(circumstance: Circumstance, action: OperatorAction) throws {
+    for isPassed in [false, true] {
+      let marks =
+        circumstance == .priorities ? [WorkloadSettings.Entry("message-priorities", 3)] : []
+      var run = BehaviourStory([action == .delete ? Self.redeclares : Self.purges] + marks)
+      run.story.consume(prefetch: 5)
+      run.process(run.publish())
+      let missing = run.publish()
+      if circumstance == .requeue { run.process(missing, as: .requeue) }
+      if circumstance == .failure { run.restartNode() }
+      for second in 0..<(isPassed ? 40 : 0) {
+        if circumstance == .manyCancels || circumstance == .cancel && second == 0 { run.cancel() }
+        run.process(run.publish())
+        run.story.wait(.seconds(1))
+      }
+      run.story.wait(.seconds(20))
+      // A purge that counts the message is evidence, unless the history contradicts it.
+      run.operate(action, removed: action == .purge ? 1 : nil)
+      if action == .delete { run.operate(.declare) }
+      let undecided: Verdict = action == .purge ? .valid : .unknown
+      let expected = !isPassed ? .valid : circumstance == .manyCancels ? undecided : .invalid
+      let found = try run.judgement(of: .atLeastOnce)
+      #expect(found?.verdict == expected, "\(found?.reason ?? "")")
+    }
+  }
+
+  @Test(arguments: [(2, Verdict.valid), (3, .unknown)])
+  func aPurgeInAFailureProvesOnlyItsCount(missing: Int, verdict: Verdict) throws {
+    var run = BehaviourStory([Self.purges])
+    run.process(run.publish())
+    for _ in 0..<missing { run.publish() }
+    run.restartNode()
+    run.operate(.purge, removed: 2)
+    let found = try run.judgement(of: .atLeastOnce)
+    #expect(found?.verdict == verdict, "\(found?.reason ?? "")")
+  }
+
+  @Test(arguments: [(1, false), (6, true)])
+  func aPurgeRemovesWhatWasRequeuedOrClosed(seconds: Int, isViolated: Bool) throws {
+    for isRequeued in [false, true] {
+      var run = BehaviourStory([Self.purges, .init("unconfirmed-publishers", 5)])
+      let message =
+        isRequeued ? run.publish() : run.publishWithoutConfirm(endingAs: .info(.closedInOrder))
+      if isRequeued { run.process(message, as: .requeue) }
+      run.story.wait(.milliseconds(seconds * 900))
+      run.operate(.purge, removed: 0)
+      run.story.get(message, redelivered: isRequeued)
+      run.story.settle(message)
+      #expect(try run.violations() == (isViolated ? [.finalRemoval] : []))
+    }
+  }
+
+  // MARK: - Limits
+
+  @Test(arguments: [ttl, .init("max-length", 1), .init("reject-publish", 3)], [false, true])
+  func aLimitExcusesNoStall(limit: WorkloadSettings.Entry, isSubscribed: Bool) throws {
+    var run = BehaviourStory([limit])
+    if isSubscribed { run.story.consume(prefetch: 5) }
+    var backlog: [MessageID] = []
+    for _ in 0..<60 {
+      if limit.name == "reject-publish" {
+        let message = run.publish(isAccepted: backlog.count < 3)
+        if backlog.count < 3 { backlog.append(message) }
+      } else {
+        backlog.append(run.publish())
+        if backlog.count > 1 { run.witnessDrop(of: backlog.removeFirst()) }
+      }
+      run.story.wait(.milliseconds(1_100))
+    }
+    for message in backlog { run.process(message) }
+    #expect(try run.violations() == (isSubscribed ? [.progress] : []))
+  }
+
+  @Test(arguments: [(0, false), (2, true)])
+  func aQueueOverItsLimitRejectsSoon(seconds: Int, isViolated: Bool) throws {
+    var run = BehaviourStory([.init("reject-publish", 3)])
+    var messages = (0..<4).map { _ in run.publish() }
+    run.story.wait(.seconds(seconds))
+    messages.append(run.publish())
+    for message in messages {
+      run.story.get(message)
+      run.story.settle(message)
+    }
+    #expect(try run.violations() == (isViolated ? [.queueLimits] : []))
+  }
+
+  @Test(arguments: [Outcome.info(.nacked), .info(.closedInOrder)], [false, true])
+  func aRejectionWithoutANackNeedsAFullQueue(outcome: Outcome, isFull: Bool) throws {
+    var run = BehaviourStory([.init("reject-publish", 3), Self.ttl])
+    run.bindWitness()
+    let backlog = (0..<(isFull ? 3 : 0)).map { _ in run.publish() }
+    for _ in 0..<5 { _ = run.publishWithoutConfirm(endingAs: outcome) }
+    for message in backlog { run.process(message) }
+    #expect(try run.violations() == (isFull ? [] : [.queueLimits]))
+  }
+
+  @Test(arguments: [false, true])
+  func aRequeuedMessageKeepsItsExpiry(isLate: Bool) throws {
+    var run = BehaviourStory([Self.ttl])
+    let message = run.publish()
+    run.process(message, as: .requeue)
+    if isLate { run.story.wait(.seconds(3)) }
+    run.story.get(message, redelivered: true)
+    run.story.settle(message)
+    #expect(try run.violations() == (isLate ? [.queueLimits] : []))
+  }
+
+  @Test(arguments: [false, true])
+  func anAckedMessageExpiresOnlyIfItsAckWasLost(isLost: Bool) throws {
+    var run = BehaviourStory([Self.ttl])
+    let message = run.publish()
+    run.process(message)
+    if isLost { run.story.lose(session: 2) }
+    run.story.wait(.seconds(2))
+    run.witnessDrop(of: message)
+    #expect(try run.violations() == (isLost ? [] : [.queueLimits]))
+  }
+
+  @Test(arguments: [(1, true), (2, false)])
+  func eachCancelExplainsOneUnseenDelivery(cancels: Int, isViolated: Bool) throws {
+    var run = BehaviourStory([.init("delivery-limit", 2)])
+    run.story.consume(prefetch: 5)
+    for _ in 0..<3 { run.cancel() }
+    let message = run.publish()
+    run.process(message, as: .reject)
+    for _ in 0..<cancels { run.cancel() }
+    run.witnessDrop(of: message)
+    #expect(try run.violations() == (isViolated ? [.queueLimits] : []))
+  }
+
+  // MARK: - Priorities
+
+  @Test(arguments: [
+    (QueueKind.plain, "4.2.5", true), (.quorum, "4.3.6", true), (.quorum, "3.13.7", false),
+  ])
+  func strictLevelsAreNotServedInPublishOrder(kind: QueueKind, version: String, isViolated: Bool)
+    throws
+  {
+    var run = BehaviourStory([.init("message-priorities", 3)], kind: kind, version: version)
+    for message in (0..<12).map({ _ in run.publish() }) {
+      run.story.get(message)
+      run.story.settle(message)
+    }
+    #expect(try run.violations() == (isViolated ? [.priorityOrder] : []))
+  }
+}
+
+extension BehaviourStory {
+  fileprivate func judgement(of guarantee: Guarantee) throws -> Judgement? {
+    try queues()[0].finding(guarantee)?.judgement
+  }
+
+  fileprivate mutating func restartNode() {
+    story.fault(0, "restart", .began)
+    _ = publishWithoutConfirm(endingAs: .info(.connectionLost))
+    story.fault(0, "restart", .proved)
+    for node in plan.nodes { poll(node) }
+  }
+
+  /// Cancels the consumer, and subscribes again.
+  fileprivate mutating func cancel() {
+    story.add(.completed(story.begin(.cancel, client: 2, session: 2), .ok(.accepted)))
+    story.consume(prefetch: 5)
+  }
+}
