@@ -53,6 +53,11 @@ package struct CombinedWorkload: Workload {
     combination(settings).traffic
   }
 
+  /// Late consumers must overlap with the publishers, or all messages may have expired before.
+  package static func shortestLoad(with settings: WorkloadSettings) -> Duration {
+    .nanoseconds(settings.value(of: Behaviour.lateConsumers.parameter)) + .seconds(4)
+  }
+
   private static func combination(_ settings: WorkloadSettings, seed: UInt64 = 0) -> Combination {
     let behaviours = behaviours(in: settings)
     var combination = Combination(seed: seed, settings: settings, behaviours)

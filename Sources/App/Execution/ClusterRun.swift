@@ -203,6 +203,7 @@ package struct ClusterRun: Sendable {
           tell(.signal(signal))
         }
         finished.append(recorded)
+        if finished.count < stages.count { await recorded.saveStatesOfFailures(in: system) }
       }
     } catch {
       try? await group.shutdownGracefully()

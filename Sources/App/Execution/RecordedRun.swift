@@ -1,5 +1,7 @@
 import Harness
+import Hosts
 import Judging
+import RunFiles
 import Store
 import SystemControl
 
@@ -37,4 +39,20 @@ struct RecordedStage: Sendable {
   var description: SystemDescription
   var watch: SelfWatch
   var warnings: [RunWarning]
+
+  /// For a control run, whose states the next stage replaces on the nodes.
+  func saveStatesOfFailures(in system: any SystemControl.System) async {
+    guard let evidence = ReplicaEvidence(of: system, in: stage.directory),
+      let run = try? await onOwnThread({ try judged(environment: [], reproduce: "") })
+    else { return }
+    await evidence.saveStates(ofFailuresIn: run)
+  }
+
+  func judged(environment: [EnvironmentSetting], reproduce: String) throws -> RunResult {
+    let directory = stage.directory
+    let check = HistoryCheck(
+      path: directory.path, reader: try HistoryFile.open(directory.history), plan: stage.plan)
+    return RunResult(
+      try check.judged(), in: directory.path, environment: environment, reproduce: reproduce)
+  }
 }

@@ -2,7 +2,6 @@ import Environment
 import Harness
 import Hosts
 package import Judging
-import RunFiles
 import Store
 import SystemControl
 
@@ -31,14 +30,10 @@ package enum RunCheck {
   private static func result(of recorded: RecordedStage, reproduce: String) throws -> RunResult {
     let directory = recorded.stage.directory
     let description = recorded.description
-    let check = HistoryCheck(
-      path: directory.path, reader: try HistoryFile.open(directory.history),
-      plan: recorded.stage.plan)
     let settings =
       (description.settings + recorded.watch.settings)
       .map { EnvironmentSetting($0.name, $0.value) } + recorded.stage.surroundings.settings
-    var result = RunResult(
-      try check.judged(), in: directory.path, environment: settings, reproduce: reproduce)
+    var result = try recorded.judged(environment: settings, reproduce: reproduce)
     result.identity.systemName = description.name
     result.identity.systemVersion = description.version
     result.warnings += recorded.warnings

@@ -210,7 +210,9 @@ package struct PlanOptions: Sendable {
     if let grouped = groupedControlPlan() { return grouped }
     var control = plan(of: ScenarioLibrary.none, name: "control", load: nil)
     let interval = control.workload.settings.entries.first { $0.name == "publish-interval-ns" }
-    let needed = Duration.nanoseconds(interval?.value ?? 0) * controlIntervals(of: control)
+    let needed = max(
+      Duration.nanoseconds(interval?.value ?? 0) * controlIntervals(of: control),
+      CombinedWorkload.shortestLoad(with: control.workload.settings))
     control.load = max(control.load, min(needed, plan().load))
     fitMinimumConfirmed(of: &control)
     control.relaxLiveness()

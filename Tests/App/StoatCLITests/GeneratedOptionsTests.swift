@@ -20,6 +20,12 @@ import Testing
     Set(plan.queues.compactMap(\.usage).flatMap(\.behaviours).map(\.name))
   }
 
+  @Test func theControlRunOutlastsTheDelayOfLateConsumers() async throws {
+    let line = "--system simulated --scenario generated --set late-consumers-ns=12s"
+    let spec = try await specOfCompare(line.split(separator: " ").map(String.init))
+    #expect(spec.control?.load == .seconds(16))
+  }
+
   @Test(arguments: [
     ("--set max-lenght=3", "max-length"), ("--set auto-ack=1 --set discards=9", "discards"),
     ("--set multiple-acks=9 --auto-ack", "auto-ack"),
