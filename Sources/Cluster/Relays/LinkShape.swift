@@ -6,8 +6,8 @@ import Environment
 /// bytes per second and stand still at the same moments. A stall stops its direction alone. Bytes
 /// are never lost or reordered. Times are kept in whole microseconds; what is finer is cut off.
 ///
-/// A flow with a delay, jitter or a limit of bytes holds at most 256 KiB, so that a delay bounds
-/// its throughput as well: 256 KiB a delay, which is 2.6 MB/s at 100 ms and 4.4 kB/s at 60 s.
+/// A flow holds a bounded number of bytes, so a delay also limits its throughput: 42 MB/s at
+/// 100 ms, and 70 kB/s at 60 s.
 package struct LinkShape: Hashable, Sendable {
   /// The longest delay, and the widest jitter.
   package static let longestDelay = Duration.seconds(60)

@@ -2,7 +2,7 @@ import Environment
 import Harness
 import Operations
 
-/// The steps of `draw-faults`: failures and actions of an operator in turn, each after a calm period.
+/// The steps of `draw-faults`: failures and operator actions in turn, each after a calm period.
 ///
 /// They do not depend on the workload, and use only faults that the embedded broker has too. All
 /// are optional, so a step that does not apply when it is due is skipped.

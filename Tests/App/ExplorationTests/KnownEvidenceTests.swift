@@ -2,6 +2,7 @@ import Environment
 import Harness
 import Judging
 import Operations
+import TestSupport
 import Testing
 
 @testable import Exploration
@@ -21,6 +22,11 @@ import Testing
       }
     }
     #expect(StateEvidence(files: files).has(.streamElection, in: QueueID(1)) == isShown)
+  }
+
+  @Test func version4OfTheStatesOpens() throws {
+    let states = try StateEvidence(files: [ProjectFiles.text("Tests/Fixtures/states-4.txt")])
+    #expect((0..<3).filter { states.has(.missedDeliveries, in: QueueID($0)) } == [2])
   }
 
   @Test(

@@ -7,7 +7,7 @@ import Testing
 
 /// One publisher publishes once a second for 20 s, and the run ends at 40 s.
 @Suite struct PublisherStallsTests {
-  enum Answer { case ack, nack, silence, rollback }
+  enum Answer { case ack, nack, silence, rollback, refusal }
 
   private func at(_ seconds: Int) -> Instant { Instant.zero + .seconds(seconds) }
 
@@ -25,12 +25,13 @@ import Testing
             operation: operation, client: client, queue: queue, action: .publish(message))),
         .written(Written(operation: operation, session: session, sequence: sequence)),
       ]
-      if answer == .rollback {
+      // A refusal looks like a rollback, on a session that has had a publish with a confirm.
+      if answer == .rollback || answer == .refusal && sequence > 1 {
         step[1] = .completed(operation, .fail(.notWritten))
       } else if answer != .silence {
         let frame = ConfirmAnswer(
-          session: session, sequence: sequence, multiple: false, positive: answer == .ack)
-        let outcome: Outcome = answer == .ack ? .ok(.confirmed) : .info(.nacked)
+          session: session, sequence: sequence, multiple: false, positive: answer != .nack)
+        let outcome: Outcome = answer != .nack ? .ok(.confirmed) : .info(.nacked)
         step += [.answered(frame), .completed(operation, outcome)]
       }
       events += step.map { TimedEvent(at: at(second), $0) }
@@ -49,7 +50,9 @@ import Testing
     return stalls.first(in: history(answer)) != nil
   }
 
-  @Test(arguments: [(Answer.ack, false), (.nack, true), (.silence, true), (.rollback, false)])
+  @Test(arguments: [
+    (Answer.ack, false), (.nack, true), (.silence, true), (.rollback, false), (.refusal, true),
+  ])
   func onlyAStallInACalmClusterCounts(answer: Answer, expected: Bool) {
     #expect(isStalled(answer, faultEvery: 100, acceptsNacks: false) == expected)
     #expect(!isStalled(answer, faultEvery: 10, acceptsNacks: false))

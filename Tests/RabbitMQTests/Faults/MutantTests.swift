@@ -15,7 +15,7 @@ private let needsMutatedVersion = ConditionTrait.enabled(
       "rejected_dead_lettered_in_reverse", "delivery_after_cancel_crashes",
       "reject_after_cancel_ignored",
     ]
-    let night = ["--night", "--cell", "generated", "--seed", "2", "--percent", "66"]
+    let night = ["--night", "--cell", "generated", "--seed", "3", "--percent", "66"]
     let file = ["--file", ProjectFiles.root + "/Tests/Mutants/fixed_bugs.erl"]
     try await expectProgram(
       "Tests/Mutants/hunt.py", ["quorum"] + night + file + ["--mutant"] + mutants,

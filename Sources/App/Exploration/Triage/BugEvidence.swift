@@ -12,33 +12,26 @@ import Workloads
 /// Looks for the signs of known bugs in the files of a run. It reads each file when it first needs
 /// it, and a file that is missing shows no sign.
 final class BugEvidence {
-  private typealias LogLine = (at: Instant, node: NodeID, line: String)
+  typealias LogLine = (at: Instant, node: NodeID, line: String)
 
   /// How long after a reset Mnesia may report the partition.
   private static let reportDelay = Duration.seconds(10)
   private static let partition = "running_partitioned_network"
-  /// How a channel reports, to its client or in a crash, that a quorum queue's members are gone.
-  private static let goneInErrors = ["failed consuming from quorum", "Cannot get a message from"]
-  private static let goneInCrashes = [
-    "{register_enqueuer,", "{rabbit_quorum_queue,consume,", "{case_clause,{error,noproc}}",
-    "{case_clause,{error,shutdown}}", "{case_clause,{error,{shutdown,delete}}}",
-  ]
-  private static let clockSkew = Duration.seconds(2)
   /// Whatever else these forbid, another guarantee reports too.
   private static let orders: [Guarantee] = [.linearizableFIFO, .linearizableBag, .channelOrder]
 
-  private let run: RunResult
-  private let plan: TestPlan
-  private let directory: RunDirectory
-  private lazy var states = StateEvidence(in: directory, of: plan.nodes)
+  let run: RunResult
+  let plan: TestPlan
+  let directory: RunDirectory
+  lazy var states = StateEvidence(in: directory, of: plan.nodes)
   private lazy var history = try? HistorySigns(in: directory)
   /// For the signs that check a corrected history.
-  private lazy var wholeHistory = try? HistoryFile.open(directory.history).readAll().history
+  lazy var wholeHistory = try? HistoryFile.open(directory.history).readAll().history
   private lazy var traces = (try? directory.readTraces(of: plan)).map {
     TraceSigns.all(in: $0, of: plan.queues.filter { $0.kind == .quorum }.map(\.name))
   }
   /// The lines of all nodes' logs that have a time, in its order.
-  private lazy var log: [LogLine] = plan.nodes.flatMap(lines).sorted { $0.at < $1.at }
+  lazy var log: [LogLine] = plan.nodes.flatMap(lines).sorted { $0.at < $1.at }
   /// The run's queues with a witness of every violation; empty if the history cannot be read.
   private lazy var queues: [QueueResult] = {
     var plan = plan
@@ -204,89 +197,13 @@ final class BugEvidence {
     case .rejectedCommits: return hasRejectedCommits(queue, lost: lost)
     case .mixedSettlements: return hasMixedSettlements(queue)
     case .errorsDuringDelete: return failsOnlyDuringDeletes(queue)
-    case .resubscribedWithDeliveries:
-      return Resubscriptions(of: queue.description.id, in: wholeHistory?.events ?? []).explain(
-        queue, hasSkippedFirst: states.has(.firstDeliveryUnacked, in: queue.description.id))
-    case .blockedSinceRemoval:
-      return BlockedPublishers(of: queue.description.id, in: wholeHistory?.events ?? []).explain(
-        queue)
-    case .cancelDuringFailure:
-      return InterruptedCancels(
-        of: queue.description.id, in: wholeHistory?.events ?? [], under: effects
-      )
-      .explain(witnesses(of: .deliveryProtocol))
-    case .reversedBatches:
-      return ReversedBatches(
-        of: queue.description.id, in: wholeHistory?.events ?? [], under: effects
-      )
-      .explain(queue)
+    case .resubscribedWithDeliveries: return failsOnlyAtResubscriptions(queue)
+    case .blockedSinceRemoval: return isBlockedSinceRemoval(queue)
+    case .cancelDuringFailure: return hasInterruptedCancels(queue)
+    case .reversedBatches: return hasReversedBatches(queue)
     case .downSinceMaintenance: return isDownSinceMaintenance(queue)
     case .logged, .partitionAtReset, .partitionAfterPause: return shows(sign, in: [])
     }
-  }
-
-  private func hasRejectedCommits(_ queue: QueueResult, lost: Set<MessageID>) -> Bool {
-    let locations = (try? directory.readTraces(of: plan)).map {
-      LossLocator($0).locate(Array(lost), in: queue.description.name)
-    }
-    guard locations?.allSatisfy({ $0 == nil || $0 == .neverApplied }) != false, let wholeHistory
-    else { return false }
-    return RejectedCommits(history: wholeHistory, plan: plan).explain(
-      lost, in: queue.description.id)
-  }
-
-  private func hasMixedSettlements(_ queue: QueueResult) -> Bool {
-    let promotions = log.filter {
-      $0.line.contains("Promoting mirror") && $0.line.contains("'\(queue.description.name)'")
-    }.map(\.at)
-    guard !promotions.isEmpty, let wholeHistory else { return false }
-    return MixedSettlements(of: queue.description.id, in: wholeHistory, promotions: promotions)
-      .explain(queue, plan: plan)
-  }
-
-  private func deletes(of queue: QueueID) -> [ClosedRange<Instant>] {
-    OperatorOutages.deletes(of: queue, in: wholeHistory?.events ?? [])
-  }
-
-  private func reportsGoneQueue(_ entry: LogLine) -> Bool {
-    Self.goneInCrashes.contains { entry.line.contains($0) }
-  }
-
-  /// For a crash that names no queue.
-  private var hasCrashDuringDelete: Bool {
-    let periods = plan.queues.filter { $0.kind == .quorum }.flatMap { deletes(of: $0.id) }
-    return log.contains { entry in
-      periods.contains { $0.contains(entry.at) } && reportsGoneQueue(entry)
-    }
-  }
-
-  private func failsOnlyDuringDeletes(_ queue: QueueResult) -> Bool {
-    let periods = deletes(of: queue.description.id)
-    let errors = queue.finding(.noInternalErrors)?.witnesses ?? []
-    func isOfGoneQueue(_ error: Witness) -> Bool {
-      let (node, skew) = (node(of: error.client), Self.clockSkew)
-      let near = error.to.earlier(by: skew)...error.to + skew
-      return Self.goneInErrors.contains { error.text.contains($0) }
-        || log.contains { $0.node == node && near.contains($0.at) && reportsGoneQueue($0) }
-    }
-    return !periods.isEmpty
-      && queue.deciding.filter(queue.violates).allSatisfy {
-        [.noInternalErrors, .cleanLogs].contains($0)
-      }
-      && errors.allSatisfy { error in
-        periods.contains { $0.contains(error.to) } && isOfGoneQueue(error)
-      }
-  }
-
-  private func isDownSinceMaintenance(_ queue: QueueResult) -> Bool {
-    let won = "queue '\(queue.description.name)' in vhost"
-    let leaders = log.filter { $0.line.contains(won) && $0.line.contains("-> leader in term") }
-      .map(\.node).uniqued()
-    let failures = queue.deciding.filter { $0 != .cleanLogs && queue.violates($0) }
-      .flatMap { queue.finding($0)?.witnesses ?? [] }
-    return leaders.count == 1
-      && OperatorOutages.outlastMaintenance(
-        failures.map(\.to), log: log.filter { $0.node == leaders[0] }.map { ($0.at, $0.line) })
   }
 
   private func lines(of node: NodeID) -> [LogLine] {
@@ -304,13 +221,13 @@ final class BugEvidence {
     }
   }
 
-  private var effects: FaultEffects { run.timeline.effects ?? FaultEffects() }
+  var effects: FaultEffects { run.timeline.effects ?? FaultEffects() }
 
   private var partitionReport: Instant? { firstLine(with: Self.partition) }
 
   private func firstLine(with text: String) -> Instant? { log.first { $0.line.contains(text) }?.at }
 
-  private func node(of client: ClientID?) -> NodeID? {
+  func node(of client: ClientID?) -> NodeID? {
     plan.clients?.map(\.description).first { $0.id == client }?.node
   }
 }

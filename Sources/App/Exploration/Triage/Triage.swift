@@ -40,7 +40,7 @@ struct Triage {
     }
   }
 
-  /// What one of its queues contributes to a finding. Generated queues differ, and so do their bugs.
+  /// The part of a finding that concerns one queue. Generated queues can meet different bugs.
   private func part(of finding: TrialFinding, in name: String) -> TrialFinding {
     guard run.hasBehaviours, let queue = run.queues.first(where: { $0.description.name == name })
     else { return finding }

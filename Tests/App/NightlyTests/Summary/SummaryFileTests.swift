@@ -26,7 +26,8 @@ struct SummaryFileTests {
       records[0].outcome?.scope = RunOutcome.Scope(
         hosts: [], faults: [], answers: [],
         exercises: [RuleExercise(.oneVote, queues: 1, detail: "n2 voted")],
-        behaviours: [BehaviourTally(name: "cancels", queues: 1, occurrences: 3)])
+        behaviours: [BehaviourTally(name: "cancels", queues: 1, occurrences: 3)],
+        generatedQueues: 4, unknownQueues: [UnknownQueue(name: "q", reason: "not drained")])
     }
     var night = sampleNight(2, cells: cells, records: records)
     night.records.removeLast()
