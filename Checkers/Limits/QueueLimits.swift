@@ -102,7 +102,7 @@ package struct QueueLimits: RecordChecker {
   }
 
   /// A queue that rejects publishes may take those in flight, but none once it has been over its
-  /// limit for a while.
+  /// limit for a while. A new channel of the embedded broker learns that only from an answer.
   private mutating func checkConfirms() {
     guard policy.rejectsPublishes, let limit = policy.maxLength.map({ $0 * periods.factor }) else {
       return
@@ -112,9 +112,11 @@ package struct QueueLimits: RecordChecker {
       return from < to && from + Self.tolerance < to && queue.isCalm(from: from, to: to)
         ? from + Self.tolerance...to : nil
     }
-    for message in queue.recorded.messages.map({ record.messages[Int($0)] })
-    where message.isConfirmed && message.flags.contains(.numbered) {
+    let publishes = queue.recorded.messages.map { record.messages[Int($0)] }
+    let firstAnswers = Dictionary(publishes.map { ($0.session, $0.endedAt) }, uniquingKeysWith: min)
+    for message in publishes where message.isConfirmed && message.flags.contains(.numbered) {
       let (from, to) = (message.invokedAt, message.confirmedAt)
+      if queue.release == nil, from <= firstAnswers[message.session] ?? .max { continue }
       let ready = waits.count { $0.lowerBound < from && to < $0.upperBound }
       guard ready > limit, periods.apply(from: from - Self.unblocking, to: to) else { continue }
       add(

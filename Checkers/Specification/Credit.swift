@@ -51,7 +51,9 @@ struct Credit {
   private var largest = 0
   /// Until when deliveries of the subscription before the last can arrive, and its prefetch.
   private var replaced: (until: Int64, prefetch: Int) = (.min, 0)
-  private var cancelledAt = Int64.min
+  private var cancel = (invokedAt: Int64.min, endedAt: Int64.min)
+  /// A classic queue gets settlements from another node through a delegate, and a consume directly.
+  private let consumeOvertakes: Bool
   private(set) var limit = Int.unlimited
 
   /// The deliveries, if a recovery can make the open holds omit some whose acks still give credit.
@@ -61,6 +63,7 @@ struct Credit {
     let isNeeded = queue.hasInstants && !failures.recoveries.isEmpty && consumer.requests.count > 1
     holds = isNeeded ? consumer.deliveries.map { queue[delivery: $0] } : []
     requests = consumer.requests[...]
+    consumeOvertakes = queue.hasInstants && queue.record.header.queues[queue.place].kind != .quorum
     recoveries = failures.recoveries.drop { $0.to < consumer.requests.first?.invokedAt ?? .min }
   }
 
@@ -97,14 +100,14 @@ struct Credit {
 
   private mutating func apply(_ request: RequestRecord, open: inout OpenHolds) {
     guard request.kind == .consume else {
-      return (isCancelled, cancelledAt) = (true, request.endedAt)
+      return (isCancelled, cancel) = (true, (request.invokedAt, request.endedAt))
     }
     if isCancelled, prefetch < .unlimited {
       // The acks for an earlier subscription can give credit to one that reuses its tag.
-      open.removeAll(endingBy: request.invokedAt - 1)
+      open.removeAll(endingBy: (consumeOvertakes ? cancel.invokedAt : request.invokedAt) - 1)
       // After a cancel with `no-wait`, nothing marks the last delivery of the old subscription.
-      let isPipelined = cancelledAt > request.invokedAt && cancelledAt < .max
-      replaced = (isPipelined ? cancelledAt + Self.lateDeliveries : request.invokedAt, prefetch)
+      let isPipelined = cancel.endedAt > request.invokedAt && cancel.endedAt < .max
+      replaced = (isPipelined ? cancel.endedAt + Self.lateDeliveries : request.invokedAt, prefetch)
       prefetch = max(
         open.count,
         holds.count { $0.receivedAt < request.invokedAt && request.invokedAt <= $0.endedAt })

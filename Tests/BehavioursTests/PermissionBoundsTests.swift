@@ -148,6 +148,29 @@ import Workloads
     #expect(try run.violations() == (isViolated ? [.queueLimits] : []))
   }
 
+  // MARK: - Cancels
+
+  /// A requeue that the consume has overtaken gives credit to the new subscription.
+  @Test(arguments: [(QueueKind.plain, 2, false), (.plain, 3, true), (.quorum, 2, true)])
+  func aConsumeOvertakesSettlementsOnlyInAClassicQueue(kind: QueueKind, held: Int, isViolated: Bool)
+    throws
+  {
+    var run = BehaviourStory([.init("cancels", 1)], kind: kind)
+    run.story.consume(prefetch: 1)
+    let old = run.publish()
+    run.story.deliver(old)
+    let later = (1..<held).map { _ in run.publish() }
+    let cancel = run.story.begin(.cancel, client: 2, session: 2)
+    run.story.settle(old, .requeue)
+    run.story.add(.completed(cancel, .ok(.accepted)))
+    run.story.consume(prefetch: 1)
+    for message in later { run.story.deliver(message) }
+    run.story.deliver(old, redelivered: true)
+    run.story.wait(.seconds(1))
+    run.story.settle(old, multiple: true)
+    #expect(try (run.judgement(of: .linearizableBag) == .violated) == isViolated)
+  }
+
   // MARK: - Priorities
 
   @Test(arguments: [
