@@ -59,7 +59,8 @@ class Night:
             if not fnmatch.filter(names, pattern):
                 raise SystemExit(f"no cell is named {pattern}; the night has: {' '.join(names)}")
         chosen = [cell for cell in self.cells if any(fnmatch.fnmatch(cell.name, each) for each in patterns or ["*"])]
-        return sorted(chosen, key=lambda cell: (cell.scenario != "generated", "generated" not in cell.name))
+        drawn = ("generated", "busy-links")
+        return sorted(chosen, key=lambda cell: (cell.scenario not in drawn, "generated" not in cell.name))
 
     def workspace(self, parent: Path, purpose: str, *inputs: object) -> Path:
         """A directory for state that is valid only for this build of Stoat, this seed and these inputs."""

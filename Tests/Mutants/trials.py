@@ -119,18 +119,19 @@ def read_run(cell: str, made: CellRun, assignment: Assignment, hits: dict[str, l
         return run
     results = json.loads((made.directory / "results.json").read_text())
     run.plan_digest = results["run"]["plan_digest"]
-    labels = labels_of(made.record["outcome"].get("explanations", []))
     for stage, directory in (("run", made.directory), ("control", made.directory / "control")):
         if results.get(stage):
+            labels = labels_of(made.record["outcome"].get("explanations", []), stage)
             planned = {queue["name"]: queue for queue in json.loads((directory / "plan.json").read_text())["queues"]}
             for queue in results[stage]["queues"]:
                 run.queues.append(read_queue(queue, planned.get(queue["name"], {}), labels))
     return run
 
 
-def labels_of(explanations: list[dict[str, Any]]) -> dict[str, list[str]]:
-    """The known bugs by guarantee, where they explain all its violations. The control stage has no labels."""
-    found = [(each["signature"]["guarantee"], each) for each in explanations if not each["signature"].get("control")]
+def labels_of(explanations: list[dict[str, Any]], stage: str) -> dict[str, list[str]]:
+    """The known bugs by guarantee, where they explain all its violations in a stage."""
+    own = [each for each in explanations if bool(each["signature"].get("control")) == (stage == "control")]
+    found = [(each["signature"]["guarantee"], each) for each in own]
     unexplained = {guarantee for guarantee, each in found if each["kind"] != "known-bug"}
     return {guarantee: each["bug_names"] for guarantee, each in found if guarantee not in unexplained}
 
@@ -147,6 +148,6 @@ def read_queue(result: dict[str, Any], plan: dict[str, Any], labels: dict[str, l
     queue.traced = sorted(named - {None})
     if TRACED_BUG in queue.traced:
         queue.bugs = [TRACED_BUG]
-    elif not is_control(queue.name) and all(guarantee in labels for guarantee in queue.violated):
+    elif all(guarantee in labels for guarantee in queue.violated):
         queue.bugs = sorted({bug for guarantee in queue.violated for bug in labels[guarantee]})
     return queue

@@ -80,8 +80,11 @@ struct ReportPage {
       "At \(Readable.duration(step.began)): \(step.instruction)."
     }
     let tick = Readable.setting(run.cluster.netTick)
+    let buffer = plan.cluster.distributionBuffer.map {
+      ["Start each node with RABBITMQ_DISTRIBUTION_BUFFER_SIZE=\($0.kibibytes)."]
+    }
     return [
-      .list(texts: setup + WorkloadSteps(plan).sentences + faults),
+      .list(texts: (buffer ?? []) + setup + WorkloadSteps(plan).sentences + faults),
       .text(faults.isEmpty ? nil : "These times are from a run with a net tick time of \(tick)."),
     ]
   }

@@ -38,6 +38,9 @@ extension SystemCapabilities {
     if plan.cluster.partitionHandling == .pauseIfAllDown, let lack = refusal(of: .pauseIfAllDown) {
       return lack
     }
+    if plan.cluster.distributionBuffer != nil, !supports(.nodeSettings) {
+      return PlanRefusal("distribution-buffer-kib needs RabbitMQ nodes that Stoat starts")
+    }
     let files: [OmittedSetting.Source] = [.conf, .advanced, .plugin]
     let hasOmissions = plan.cluster.configuration.omitted.contains { files.contains($0.source) }
     return plan.cluster.hasUserSettings || hasOmissions ? refusal(of: .nodeSettings) : nil

@@ -14,6 +14,10 @@ extension RecordedStage {
     if !description.isAttached, let netTick = SetupChange(netTickOf: plan.cluster) {
       changes.append(netTick)
     }
+    if let size = plan.cluster.distributionBuffer.map({ Readable.count($0.kibibytes) }) {
+      changes.append(
+        SetupChange(.resources, "set the distribution buffer to \(size) KiB, not 128,000"))
+    }
     if plan.hasStreams {
       changes.append(
         SetupChange(

@@ -122,6 +122,7 @@ package struct PlanOptions: Sendable {
     if let nodes = scenario.nodes { cluster.nodes = nodes }
     if let handling = scenario.partitionHandling { cluster.partitionHandling = handling }
     if let netTick = scenario.netTick { cluster.netTick = netTick }
+    cluster.distributionBuffer = scenario.distributionBuffer
     if let mirroring = scenario.mirroring { self.mirroring = mirroring }
     if let groupSize = scenario.groupSize { self.groupSize = groupSize }
     if let queues = scenario.queues { queuesOfKind = queues }

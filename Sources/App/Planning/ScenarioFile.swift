@@ -57,8 +57,8 @@ package enum ScenarioFile {
   ) -> [QueueKind] {
     // A system without streams refuses a scenario that asks for them.
     var available = available.filter { !$0.isOnRequest } + (scenario.namesStreams ? [.stream] : [])
-    // The scenario `generated` spends its queues on the replicated types.
-    if scenario.isFromLibrary, scenario.drawnFaults > 0, available.count > 1 {
+    // The library's scenarios for generated workloads spend their queues on the replicated types.
+    if scenario.isFromLibrary, scenario.workload?.name == "generated", available.count > 1 {
       available.removeAll { $0 == .plain }
     }
     if !scenario.groups.isEmpty {

@@ -62,6 +62,7 @@ package struct Scenario: Hashable, Sendable {
   package var claimsLiveness = false
   /// How many episodes of faults the seed draws after the steps.
   package var drawnFaults = 0
+  package var distributionBuffer: DistributionBuffer?
   /// The rules whose situations its steps aim to reach.
   package var exercises: [ReplicationRule] = []
   /// Differently configured queues, in place of `queues`, `workload` and `traffic`.

@@ -17,6 +17,7 @@ extension ScenarioDraft {
     scenario.requirements = requirements.filter(\.isRequired)
     scenario.requirements += requirements.filter { !$0.isRequired }
     scenario.claimsLiveness = claimsLiveness
+    scenario.distributionBuffer = distributionBuffer
     scenario.deadlines = deadlines
     scenario.unavailabilityBound = unavailabilityBound
     scenario.simulator = simulator

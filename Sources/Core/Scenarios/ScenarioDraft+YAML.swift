@@ -12,6 +12,9 @@ extension ScenarioDraft {
     if nodes != Scenario.usualNodes { keys.add("nodes", count: nodes) }
     keys.add("partition-handling", text: partitionHandling?.rawValue)
     keys.add("net-tick", time: netTick, unless: Scenario.usualNetTick)
+    if let distributionBuffer {
+      keys.add("distribution-buffer-kib", count: distributionBuffer.kibibytes)
+    }
     keys.add("rabbitmq-conf", text: confText)
     keys.add("advanced-config", text: advancedText)
     keys.add("plugins", list: plugins)

@@ -14,6 +14,7 @@ package struct ScenarioDraft: Hashable, Sendable {
   package var partitionHandling: PartitionHandling?
   /// The net tick time for which the times of the steps are meant.
   package var netTick = Scenario.usualNetTick
+  package var distributionBuffer: DistributionBuffer?
   /// Lines of rabbitmq.conf, such as `raft.wal_max_size_bytes = 1000000`.
   package var rabbitmqConf: [String] = []
   /// The entries of advanced.config.

@@ -31,7 +31,7 @@ package enum ScenarioLibrary {
     ].joined())
   private static let otherTexts =
     replicationSuite + machineFaults + [lostDeliveries] + streamAndRoutingBugs + [
-      application, generated,
+      application, generated, busyLinks,
     ]
   private static let texts = generalTexts + bugReproductions + otherTexts
 

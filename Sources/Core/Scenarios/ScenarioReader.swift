@@ -54,7 +54,7 @@ struct ScenarioReader {
       "queues", "workload", "tail", "load", "extend-load", "steps", "expect", "traffic",
       "include-mirrored", "require", "not-require", "claim-liveness", "groups", "deadlines",
       "simulator", "app", "setup", "helper", "generator", "check", "start-in-order", "accept",
-      "exercises", "promised-id", "completed-id", "draw-faults",
+      "exercises", "promised-id", "completed-id", "draw-faults", "distribution-buffer-kib",
     ] + ConfigurationReader.members
   /// How names are written.
   static let namePattern = "[a-z][a-z0-9]*(-[a-z0-9]+)*"
@@ -104,6 +104,10 @@ struct ScenarioReader {
     scenario.claimsLiveness = try root.optional("claim-liveness")?.bool() ?? false
     scenario.drawnFaults =
       try root.optional("draw-faults")?.integer(in: 0...DrawnFaults.maxEpisodes) ?? 0
+    scenario.distributionBuffer = try root.optional("distribution-buffer-kib").map {
+      (size) throws(JSONError) in
+      DistributionBuffer(kibibytes: try size.integer(in: DistributionBuffer.range))
+    }
     if let given = try root.optional("deadlines") { try scenario.readDeadlines(given) }
     if let given = try root.optional("simulator") {
       scenario.simulator = try SimulatorOptions(given)

@@ -79,6 +79,9 @@ package enum ScenarioSchema {
     "draw-faults": integer(
       0...Int64(DrawnFaults.maxEpisodes),
       "The number of episodes of faults that the seed draws after the steps (default: 0)."),
+    "distribution-buffer-kib": integer(
+      1...Int64(DistributionBuffer.range.upperBound),
+      "The KiB that may wait on a link between nodes before it is busy (default: 128000)."),
   ]
 
   static func guarantees(_ purpose: String) -> JSONValue {

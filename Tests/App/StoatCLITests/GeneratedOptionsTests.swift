@@ -20,6 +20,18 @@ import Testing
     Set(plan.queues.compactMap(\.usage).flatMap(\.behaviours).map(\.name))
   }
 
+  @Test func aSmallDistributionBufferIsStoredAndNeedsRabbitMQ() async throws {
+    let text = try ProjectFiles.text("Tests/Fixtures/distribution-buffer-1.json")
+    let stored = try TestPlan(parsing: text)
+    #expect(stored.cluster.distributionBuffer == DistributionBuffer(kibibytes: 32))
+    #expect(try TestPlan(parsing: stored.canonicalText) == stored)
+    let directory = try ScratchDirectory()
+    let path = try directory.write(
+      "night.yaml", "options: {system: embedded, scenario: busy-links}")
+    let failure = await #expect(throws: CommandFailure.self) { try await resolvedMatrix(at: path) }
+    #expect(failure?.message.contains("distribution-buffer-kib") == true)
+  }
+
   @Test func theControlRunOutlastsTheDelayOfLateConsumers() async throws {
     let line = "--system simulated --scenario generated --set late-consumers-ns=12s"
     let spec = try await specOfCompare(line.split(separator: " ").map(String.init))

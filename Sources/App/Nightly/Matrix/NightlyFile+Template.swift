@@ -30,11 +30,12 @@ extension NightlyFile {
       # split-brain compares the queue types. replication is a suite that aims at the rules of Raft
       # and of mirroring; it needs RabbitMQ 3.13 or later to prove which of them it exercised.
       # generated draws its faults, and the behaviours of each queue, from the seed.
-      scenario: [split-brain, replication, generated]
+      # busy-links saturates the links of one node; it needs RabbitMQ.
+      scenario: [split-brain, replication, generated, busy-links]
       # The suite runs twice: with its own clients (null), and with generated ones on 12 queues.
       workload: [null, generated]
       # exclude and include work as in GitHub Actions.
-      exclude: [{scenario: [split-brain, generated], workload: generated}]
+      exclude: [{scenario: [split-brain, generated, busy-links], workload: generated}]
       include: [{workload: generated, queues: 12}]
       # rabbitmq: [3.13.7, 4.3.6]        # from stoat rabbitmq list (default: the system's)
       # resend: [true, false]            # flags take true or false
@@ -68,6 +69,7 @@ extension NightlyFile {
       version.map { "rabbitmq: \($0)" }
       ?? "system: embedded  # a model of RabbitMQ; to test RabbitMQ, see stoat rabbitmq install\n"
       + "  queue-types: mirrored,quorum"
-    return template.replacing("\noptions:\n", with: "\noptions:\n  \(option)\n")
+    let supported = version == nil ? template.replacing(", busy-links]", with: "]") : template
+    return supported.replacing("\noptions:\n", with: "\noptions:\n  \(option)\n")
   }
 }

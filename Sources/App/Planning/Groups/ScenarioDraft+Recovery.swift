@@ -18,6 +18,7 @@ extension ScenarioDraft {
     let handling = plan.cluster.partitionHandling
     if handling != .ignore { partitionHandling = handling }
     netTick = plan.cluster.netTick
+    distributionBuffer = plan.cluster.distributionBuffer
     rabbitmqConf = plan.cluster.configuration.settings.map { "\($0.key) = \($0.value)" }
     if handling == .pauseIfAllDown {
       rabbitmqConf.append("cluster_partition_handling = \(handling.rawValue)")
@@ -64,6 +65,7 @@ extension ScenarioDraft {
     nodes = plan.cluster.nodes
     partitionHandling = scenario.partitionHandling
     netTick = plan.cluster.netTick
+    distributionBuffer = plan.cluster.distributionBuffer
     rabbitmqConf = conf
     plugins = scenario.configuration.plugins.map(\.text)
     steps = plan.schedule.steps

@@ -176,7 +176,7 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
     let config = layout.places.configDirectory(of: node)
     let data = layout.places.dataDirectory(of: node)
     let logs = layout.places.logDirectory(of: node)
-    return [
+    var variables = [
       "PATH": "\(installation.erlangRoot)/bin:/usr/local/bin:/usr/bin:/bin",
       "HOME": config,
       "LANG": "C.UTF-8",
@@ -209,6 +209,8 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
       "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS":
         "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none -noinput",
     ]
+    variables["RABBITMQ_DISTRIBUTION_BUFFER_SIZE"] = plan.distributionBuffer?.kibibytes.description
+    return variables
   }
 }
 

@@ -12,6 +12,8 @@ public struct ClusterPlan: Hashable, Sendable {
   public var bootDeadline: Duration
   /// The user's own configuration of the nodes.
   package var configuration = BrokerConfiguration()
+  /// Nil for RabbitMQ's default.
+  package var distributionBuffer: DistributionBuffer?
 
   /// A cluster.
   public init(

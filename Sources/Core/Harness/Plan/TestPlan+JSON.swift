@@ -55,6 +55,8 @@ extension ClusterPlan: JSONRecord {
   package static let codec = JSONCodec<Self>.object(isStrict: true) { field in
     var cluster = try ClusterPlan(field, maximumNodes: 9)
     cluster.configuration = try field("configuration", \.configuration, .record, omitting: .init())
+    cluster.distributionBuffer = try field(
+      "distribution_buffer", \.distributionBuffer, .optional(.record), omitting: nil)
     return cluster
   }
 

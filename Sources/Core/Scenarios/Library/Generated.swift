@@ -11,4 +11,18 @@ extension ScenarioLibrary {
     draw-faults: 6
     steps: []
     """
+
+  static let busyLinks = """
+    name: busy-links
+    summary: Give the links a small buffer, and saturate those of one node, under generated clients.
+    workload: {name: generated, set: {payload-max-bytes: 16384}}
+    queues: 8
+    distribution-buffer-kib: 32
+    claim-liveness: true
+    deadlines: {drain: 25s}
+    tail: 42s
+    steps:
+      - {at: 3s, fault: slow-links, target: n2, conditions: {bytes-per-second: 200000}}
+      - {after: 10s, fault: heal}
+    """
 }
