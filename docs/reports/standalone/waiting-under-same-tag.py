@@ -65,11 +65,27 @@ def starves() -> bool:
     return "C" not in queue.received
 
 
+def loops() -> bool:
+    queue = Queue()
+    queue.resubscribe()
+    queue.first.basic_cancel("tag")
+    queue.first.basic_ack(2, multiple=True)
+    if not CONTROL:
+        queue.second.basic_cancel("standby")
+    queue.second.basic_consume(queue.name, queue.note, consumer_tag="last")
+    queue.publish("C")
+    connection.sleep(10)
+    print("Received:", queue.received)
+    return not any(body.startswith("C") for body in queue.received)
+
+
 found = []
 if any(repeats() for _ in range(10)):
     found.append("the consumer received A twice, without the redelivered flag")
 if starves():
     found.append("the only consumer has acked everything, and has not received C in 10 s")
+if loops():
+    found.append("the first consumer has cancelled twice, and the only remaining one has not received C in 10 s")
 for text in found:
     print(f"BUG: {text}")
 if found:

@@ -4,7 +4,8 @@ import Operations
 
 extension KnownBug {
   /// Found by generated workloads. They have no scenario; most have a script in docs/reports.
-  package static let foundByBehaviours = entries + cancelsDuringDelete + cancelsWhileDown
+  package static let foundByBehaviours =
+    entries + cancelsDuringDelete + requestsWhileDown
 
   private static let entries = [
     KnownBug(
@@ -41,13 +42,20 @@ extension KnownBug {
       conditions: [.singleActiveConsumer, .resubscriptions, .noCrash],
       signs: [.resubscribedWithDeliveries]),
     KnownBug(
+      scenario: "waiting-under-same-tag",
+      title: "A single active consumer stays active after its cancel if it has reused its tag",
+      links: [], versions: "seen on 3.13.7 and 4.3.6", isCauseConfirmed: false,
+      cause: "The cancel finds its cancelled predecessor, and leaves the waiting consumer.",
+      symptoms: [.progress, .eventualDrain, .noOrphans],
+      conditions: [.singleActiveConsumer, .resubscriptions], signs: [.state(.unknownConsumer)]),
+    KnownBug(
       scenario: "reversed-deliveries",
       title: "Deliveries that a channel missed in a failure arrive in reverse order",
       links: ["\(server)/pull/16008"], versions: "seen on 3.13.7 and 4.2.5; fixed in 4.2.6",
       fixedIn: [4, 2, 6], isCauseConfirmed: false,
       cause: "The channel fetches them from the queue, which does not sort its reply.",
       symptoms: [.channelOrder, .linearizableFIFO],
-      conditions: [.nodeFailure, .nodeWithoutReplica],
+      conditions: [.nodeFailureOrBusyLink, .nodeWithoutReplica],
       signs: [.reversedBatches]),
     KnownBug(
       scenario: "lost-deliveries",
@@ -56,7 +64,8 @@ extension KnownBug {
       links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
       cause: "A channel fetches lost deliveries only when a later one arrives.",
       symptoms: [.progress, .eventualDrain, .noOrphans],
-      conditions: [.nodeFailure, .nodeWithoutReplica], signs: [.state(.missedDeliveries)]),
+      conditions: [.nodeFailureOrBusyLink, .nodeWithoutReplica],
+      signs: [.state(.missedDeliveries)]),
     KnownBug(
       scenario: "stale-members",
       title: "A channel gets only nacks from a quorum queue that was declared again on other nodes",
@@ -143,15 +152,33 @@ extension KnownBug {
     }
   }
 
-  private static let cancelsWhileDown = ["handle_method", "cancel_consumer"].flatMap { function in
-    ["{error,nodedown}", "{error,noproc}", "{error,shutdown}", "{timeout,"].map { error in
+  private static let requestsWhileDown: [KnownBug] = {
+    // How a Ra command fails without a leader.
+    let errors = ["{error,nodedown}", "{error,noproc}", "{error,shutdown}", "{timeout,"]
+    let unmatched = errors.map { "{case_clause," + $0 }
+    let cancel = "cancels a consumer of"
+    return whileDown(cancel, at: "rabbit_channel:handle_method", unmatched)
+      + whileDown(cancel, at: "rabbit_channel:cancel_consumer", unmatched)
+      + whileDown("purges", at: "rabbit_channel:'-handle_method/6", unmatched)
+      + whileDown(
+        "consumes from", at: "rabbit_quorum_queue:consume", errors.map { "{badmatch," + $0 },
+        fixedIn: [4, 1])
+      + whileDown(
+        "consumes from", at: "rabbit_channel:basic_consume",
+        ["{case_clause,{nodedown,", "{case_clause,{noproc,"], fixedIn: [4, 1])
+  }()
+
+  private static func whileDown(
+    _ request: String, at site: String, _ reasons: [String], fixedIn: BrokerRelease? = nil
+  ) -> [KnownBug] {
+    reasons.map { reason in
       KnownBug(
         scenario: "cancel-while-down",
-        title: "A channel crashes if it cancels a consumer of a quorum queue that is unavailable",
-        links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
-        cause: "The channel has no clause for a cancel that fails.", symptoms: [.cleanLogs],
-        crashSite: "rabbit_channel:" + function,
-        conditions: [.queueRestart, .crashReason("{case_clause," + error)])
+        title: "A channel crashes if it \(request) a quorum queue that is unavailable",
+        links: [], versions: fixedIn == nil ? "seen on 3.13.7, 4.2.5 and 4.3.6" : "seen on 3.13.7",
+        fixedIn: fixedIn, isCauseConfirmed: false,
+        cause: "The channel has no clause for a request that fails.", symptoms: [.cleanLogs],
+        crashSite: site, conditions: [.queueRestart, .crashReason(reason)])
     }
   }
 

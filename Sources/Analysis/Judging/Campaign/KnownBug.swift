@@ -9,6 +9,8 @@ package struct KnownBug: Hashable, Sendable {
     case fault(FaultKind)
     /// A node was stopped, paused or partitioned.
     case nodeFailure
+    /// That, or links with a small buffer were slowed, so that Ra can have dropped what it sent.
+    case nodeFailureOrBusyLink
     case partition, secondPartition, leaderChange, singleActiveConsumer, queueDeletion
     /// With Mnesia; Khepri ignores the setting.
     case pauseMinority
@@ -123,6 +125,8 @@ package struct KnownBug: Hashable, Sendable {
     case staleMembers = "stale-members"
     /// A channel has a consumer of the queue, but no state for its deliveries.
     case forgottenConsumer = "forgotten-consumer"
+    /// The queue delivers to a consumer whose tag its channel does not know.
+    case unknownConsumer = "unknown-consumer"
     /// The leader waits for a replica to accept a snapshot.
     case pendingSnapshot = "pending-snapshot"
     /// A replica's log ends with entries of an earlier term, which it has not applied.

@@ -32,7 +32,9 @@ extension BugEvidence {
   }
 
   func hasReversedBatches(_ queue: QueueResult) -> Bool {
-    ReversedBatches(of: queue.description.id, in: events, under: effects).explain(queue)
+    let losses = effects.only(
+      .failures + (plan.cluster.distributionBuffer == nil ? [] : [.delayed]))
+    return ReversedBatches(of: queue.description.id, in: events, after: losses).explain(queue)
   }
 
   func hasRejectedCommits(_ queue: QueueResult, lost: Set<MessageID>) -> Bool {

@@ -1,12 +1,13 @@
 import Environment
 import Harness
-import Harness
 import Operations
 
 /// The periods in which an operator's action left a quorum queue without a running member.
 enum OperatorOutages {
   /// Allows for errors in flight, and for the clock of a log.
   private static let aftermath = Duration.seconds(2)
+  /// The members of a deleted queue may wait so long for each other, and fail their callers then.
+  private static let termination = Duration.seconds(5)
 
   /// From each delete of a queue until shortly after its answer.
   static func deletes(of queue: QueueID, in events: [TimedEvent]) -> [ClosedRange<Instant>] {
@@ -19,7 +20,7 @@ enum OperatorOutages {
       if operation.stage == .invoke {
         start = timed.at
       } else if let start {
-        periods.append(start...timed.at + aftermath)
+        periods.append(start...max(timed.at, start + termination) + aftermath)
       }
     }
     return periods

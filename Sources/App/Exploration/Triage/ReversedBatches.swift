@@ -4,15 +4,14 @@ import Judging
 import Operations
 
 /// The sign of `reversed-deliveries`: a consumer received messages at once and out of order, after
-/// a failure in which its channel can have missed them.
+/// a failure or a busy link in which its channel can have missed them.
 struct ReversedBatches {
   /// Deliveries with shorter pauses between them are one batch.
   private static let pause = Duration.milliseconds(50)
 
   private(set) var messages: Set<MessageID> = []
 
-  init(of queue: QueueID, in events: [TimedEvent], under effects: FaultEffects) {
-    let failures = effects.only(.failures)
+  init(of queue: QueueID, in events: [TimedEvent], after failures: FaultEffects) {
     var published: [MessageID: Instant] = [:]
     var deliveries: [(session: SessionID, message: MessageID, at: Instant)] = []
     for timed in events {

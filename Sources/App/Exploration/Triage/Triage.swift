@@ -48,6 +48,9 @@ struct Triage {
     let violated = queue.findings.filter { $0.judgement == .violated }.map(\.guarantee.rawValue)
     (own.queues, own.stalls) = ([name], stalls(of: [name]))
     own.others.removeAll { !violated.contains($0) }
+    if !violated.contains(own.signature.guarantee), !own.others.isEmpty {
+      own.signature.guarantee = own.others.removeFirst()
+    }
     own.hasErrorWithoutCrash = hasErrorWithoutCrash(own)
     return own
   }
@@ -193,6 +196,9 @@ struct Triage {
     switch condition {
     case .fault(let kind): return faults.contains(kind)
     case .nodeFailure: return faults.contains { $0.interruptsNode || $0.disconnectsPeers }
+    case .nodeFailureOrBusyLink:
+      return holds(.nodeFailure, for: names, crash: crash, by: onset)
+        || plan.cluster.distributionBuffer != nil && faults.contains(.slowLinks)
     case .partition: return faults.contains { $0.disconnectsPeers }
     case .secondPartition: return faults.count { $0.disconnectsPeers } > 1
     case .leaderChange:
@@ -225,7 +231,7 @@ struct Triage {
     case .transactions: return queues.contains { !plan.transactionalPublishers(of: $0.id).isEmpty }
     case .resubscriptions:
       return queues.contains {
-        $0.usage?.behaviours.contains { $0.name == "resubscriptions" } == true
+        $0.usage?.behaviours.contains { ["resubscriptions", "cancels"].contains($0.name) } == true
       }
     case .redeclares: return queues.contains { $0.usage?.redeclareInterval ?? .zero > .zero }
     case .crashReason(let text): return crash?.hasInReason(text) == true

@@ -167,7 +167,7 @@ import Testing
         at: run.time(9) + .milliseconds(delay),
         .delivered(Delivery(queue: Self.queue, receipt: receipt(number))))
     }
-    let batches = ReversedBatches(of: Self.queue, in: publishes + deliveries, under: effects)
+    let batches = ReversedBatches(of: Self.queue, in: publishes + deliveries, after: effects)
     #expect(batches.messages.count == (isReversed ? 2 : 0))
   }
 
@@ -195,7 +195,7 @@ import Testing
   @Test func aReversedBatchExplainsNoLoss() throws {
     var run = try run(.quorum, "single-replica: 1")
     run.lose(at: 5)
-    let batches = ReversedBatches(of: Self.queue, in: run.history.events, under: FaultEffects())
+    let batches = ReversedBatches(of: Self.queue, in: run.history.events, after: FaultEffects())
     #expect(try !batches.explain(judge(run)))
   }
 
@@ -233,7 +233,7 @@ import Testing
     }
     #expect(
       OperatorOutages.deletes(of: Self.queue, in: events) == [
-        Instant.zero + .seconds(2)...Instant.zero + .seconds(5)
+        Instant.zero + .seconds(2)...Instant.zero + .seconds(9)
       ])
     #expect(OperatorOutages.deletes(of: QueueID(1), in: events).isEmpty)
   }

@@ -159,6 +159,9 @@ signs(Q, Parts, AllChannels) ->
     Holders = [{element(3, Settings), Status, Held}
                || C <- records(consumer, Leaders), [consumer, Settings, Status, _, Held | _] <- [tuple_to_list(C)],
                   element(1, Settings) =:= consumer_cfg, is_map(Held), Held =/= #{}],
+    Served = [{element(4, Settings), element(3, Settings)}
+              || C <- records(consumer, Leaders), [consumer, Settings, up, _, Held | _] <- [tuple_to_list(C)],
+                 element(1, Settings) =:= consumer_cfg, is_map(Held), Held =/= #{}],
     Workers = [element(2, Consumer) || Consumer <- records(dlx_consumer, Leaders)],
     Streams = records(stream, [State || {coordinator, _, State} <- Parts]),
     Channels = [Pid || {channel, Pid, State} <- Parts, records(stream_client, State) =/= []],
@@ -177,6 +180,7 @@ signs(Q, Parts, AllChannels) ->
                                       [N || {_, N} <- Servers, lists:member(N, Members)] =:= []] =/= []},
         {"forgotten-consumer", [State || Members =/= [], {channel, _, State} <- Parts, is_list(State),
                                          {Tags, _} <- State, is_integer(Tags), records(consumer, State) =:= []] =/= []},
+        {"unknown-consumer", [Tag || {Tag, Pid} <- Served, lacks_tag(Tag, kept(Q, Pid))] =/= []},
         {"no-active-consumer", [Fifo || Fifo <- records(rabbit_fifo, Leaders), tuple_size(Fifo) >= 15,
                                       element(10, Fifo) =:= #{}, element(15, Fifo) =/= []] =/= []},
         {"pending-snapshot", find(fun is_awaiting_snapshot/1, Leaders) =/= []},
@@ -185,15 +189,21 @@ signs(Q, Parts, AllChannels) ->
         {"forgotten-listener", Streams =/= [] andalso not lists:all(IsListening, Channels)}],
     [Sign || {Sign, true} <- Signs].
 
-%% The id of the last delivery that a channel on another node has seen, from what that node has kept.
-%% It is an atom, and so larger than any id, unless the channel has exactly one consumer of the queue.
+%% What a channel on any node had under the queue's name; empty if its node has kept no copy of it.
+kept(Q, Channel) ->
+    case rpc:call(node(Channel), persistent_term, get, [stoat_state], 5000) of
+        {_, States, _} -> [entries(amqqueue:get_name(Q), State) || {channel, Pid, State} <- States, Pid =:= Channel];
+        _ -> []
+    end.
+
+lacks_tag(Tag, [[_ | _] = Kept]) -> find(fun(Term) -> is_map(Term) andalso is_map_key(Tag, Term) end, Kept) =:= [];
+lacks_tag(_, _) -> false.
+
+%% The id of the last delivery that a channel has seen. It is an atom, and so larger than any id,
+%% unless the channel has exactly one consumer of the queue.
 last_delivery(Q, Channel) ->
-    Kept = case rpc:call(node(Channel), persistent_term, get, [stoat_state], 5000) of
-               {_, States, _} -> [entries(amqqueue:get_name(Q), State) || {channel, Pid, State} <- States, Pid =:= Channel];
-               _ -> []
-           end,
     %% From 4.0 on, the consumer's key precedes the id.
-    case [tuple_to_list(Consumer) || Consumer <- records(consumer, Kept)] of
+    case [tuple_to_list(Consumer) || Consumer <- records(consumer, kept(Q, Channel))] of
         [[consumer, _, Id, Acks | _]] when is_boolean(Acks) -> Id;
         [[consumer, Id | _]] -> Id;
         _ -> unknown
