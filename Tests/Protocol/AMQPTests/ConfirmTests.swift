@@ -229,6 +229,28 @@ import Testing
     #expect(bench.outcome(of: limit + 1) == .failed(.notWritten(.queueFull)))
   }
 
+  /// The backlog is longer than the queue's limit, and takes longer than an operation may.
+  @Test func settlementsWaitForSlowCommits() throws {
+    var bench = try ChannelBench()
+    let tags = 1...UInt64(ChannelMachine.maximumPending)
+    for tag in tags {
+      try bench.submit(
+        tag, .ack(DeliveryReference(incarnation: 7, deliveryTag: tag), multiple: false))
+      try bench.submit(0, .commit)
+    }
+    for tag in tags {
+      if tag < 5 {
+        bench.now = bench.now + SessionConfiguration().operationTimeout * 2 / 5
+        try bench.feed(.timer)
+      }
+      try bench.hear(.tx(.commitOk))
+    }
+    let expected: [Method] = tags.flatMap {
+      [.basic(.ack(deliveryTag: $0, multiple: false)), .tx(.commit)]
+    }
+    #expect(bench.take().methods == expected)
+  }
+
   @Test(.needs(.time, gate: .extended)) func unconfirmedPublishesAreBounded() throws {
     var bench = try ChannelBench()
     let limit = UInt64(ChannelMachine.maximumUnconfirmed)

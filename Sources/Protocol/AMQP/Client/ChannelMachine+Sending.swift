@@ -3,13 +3,15 @@ internal import Environment
 
 extension ChannelMachine {
   /// Writes a command, or lets it wait for its turn, or refuses it.
-  mutating func submit(_ command: ChannelCommand, at now: Instant, _ output: inout ChannelOutput) {
+  mutating func submit(_ command: ChannelCommand, _ output: inout ChannelOutput) {
     guard phase == .open else {
       return complete(command.token, .failed(.notWritten(.notOpen)), &output)
     }
     let deadline = now + command.operation.timeout(in: configuration)
     if pending.isEmpty, mayWrite(command.operation) {
       write(command, deadline: deadline, &output)
+    } else if isPartOfSettlement(command.operation) {
+      pending.append(Pending(command: command, deadline: nil))
     } else if pending.count < Self.maximumPending {
       pending.append(Pending(command: command, deadline: deadline))
       note(deadline: deadline)
@@ -22,7 +24,17 @@ extension ChannelMachine {
   mutating func pump(_ output: inout ChannelOutput) {
     while phase == .open, let first = pending.first, mayWrite(first.command.operation) {
       pending.removeFirst()
-      write(first.command, deadline: first.deadline, &output)
+      let deadline = first.deadline ?? now + first.command.operation.timeout(in: configuration)
+      write(first.command, deadline: deadline, &output)
+    }
+  }
+
+  /// If one of these were dropped, its delivery would stay unacked while the channel is open.
+  private func isPartOfSettlement(_ operation: ChannelOperation) -> Bool {
+    switch operation {
+    case .ack, .nack, .reject, .recover: true
+    case .commit, .rollback: pending.last.map { $0.deadline == nil } ?? false
+    default: false
     }
   }
 

@@ -52,7 +52,7 @@ package struct ChannelOutput: Sendable {
 /// for answers. What was not written when the channel ends has failed; what was written and not
 /// answered is indefinite.
 package struct ChannelMachine: Sendable {
-  /// How many commands may wait for their turn.
+  /// How many commands may wait for their turn, besides settlements.
   package static let maximumPending = 4096
   /// How many basic.get may be unanswered at once.
   package static let maximumGets = 128
@@ -80,7 +80,10 @@ package struct ChannelMachine: Sendable {
 
   struct Pending: Sendable {
     var command: ChannelCommand
-    var deadline: Instant
+    /// Nil for a settlement, which waits as long as the channel is open.
+    var deadline: Instant?
+
+    func hasExpired(at now: Instant) -> Bool { deadline.map { $0 <= now } ?? false }
   }
 
   struct Awaiting: Sendable {
@@ -111,6 +114,8 @@ package struct ChannelMachine: Sendable {
   /// Those that the broker ended; what was on its way to them may still come.
   var endedTags: Set<String> = []
   var mayPublish = true
+  /// The time of the latest input.
+  private(set) var now = Instant.zero
 
   /// A channel that waits to be opened; `frameMax` is what the connection agreed to.
   package init(
@@ -126,12 +131,13 @@ package struct ChannelMachine: Sendable {
   package mutating func receive(
     _ input: ChannelInput, at now: Instant, into output: inout ChannelOutput
   ) {
+    self.now = now
     do throws(WireError) {
       switch input {
       case .open: try open(&output)
       case .frame(let frame): try receive(frame, &output)
-      case .submit(let command): submit(command, at: now, &output)
-      case .timer: tick(at: now, &output)
+      case .submit(let command): submit(command, &output)
+      case .timer: tick(&output)
       case .close: try close(&output)
       case .abandon(let reason): abandon(reason, &output)
       }
@@ -177,12 +183,12 @@ package struct ChannelMachine: Sendable {
     earliestDeadline = nil
   }
 
-  private mutating func tick(at now: Instant, _ output: inout ChannelOutput) {
+  private mutating func tick(_ output: inout ChannelOutput) {
     for completion in unconfirmed.expire(at: now) { complete(completion, &output) }
-    for waiting in pending where waiting.deadline <= now {
+    for waiting in pending where waiting.hasExpired(at: now) {
       complete(waiting.command.token, .failed(.notWritten(.timeout)), &output)
     }
-    pending.removeAll { $0.deadline <= now }
+    pending.removeAll { [now] in $0.hasExpired(at: now) }
     if let command = awaiting.first?.command, command.deadline <= now {
       complete(command.token, .indefinite(.timeout), &output)
       awaiting.removeFirst()
@@ -191,7 +197,7 @@ package struct ChannelMachine: Sendable {
     earliestDeadline = nil
     if let deadline = unconfirmed.nextDeadline { note(deadline: deadline) }
     if let command = awaiting.first?.command { note(deadline: command.deadline) }
-    for waiting in pending { note(deadline: waiting.deadline) }
+    for case let deadline? in pending.map(\.deadline) { note(deadline: deadline) }
     pump(&output)
   }
 
