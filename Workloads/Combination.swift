@@ -152,10 +152,14 @@ struct Combination {
 }
 
 extension [ClientPlan] {
-  /// Puts the consumers of each node on connections with so many channels.
-  mutating func shareConnections(among channels: Int, on nodes: [NodeID]) {
+  /// Puts the consumers of each node on connections with so many channels: those of one queue, or
+  /// of all.
+  mutating func shareConnections(among channels: Int, on nodes: [NodeID], of queue: QueueID? = nil)
+  {
     for node in nodes where channels > 1 {
-      let consumers = map(\.description).filter { $0.node == node && $0.role == .consumer }
+      let consumers = map(\.description).filter {
+        $0.node == node && $0.role == .consumer && $0.queue == queue ?? $0.queue
+      }
       for (place, consumer) in consumers.enumerated() where place % channels > 0 {
         self[Int(consumer.id.rawValue)].connectionOwner = consumers[place - place % channels].id
       }

@@ -10,35 +10,53 @@ package struct InternalErrors: RecordChecker {
   /// AMQP's INTERNAL_ERROR. The other codes answer a request, or follow an operator's action.
   private static let replyCode = 541
 
+  /// The most time between the ends of two channels of one connection.
+  private static let simultaneity = Duration.milliseconds(10)
+
+  private struct Failure {
+    let session: Int32
+    let client: ClientID
+    let node: NodeID
+    /// The index of the client's queue.
+    let place: Int
+    let close: BrokerClose
+    let endsConnection: Bool
+    let at: Instant
+
+    /// A history does not say which sessions share a connection.
+    func mayShareConnection(with other: Failure) -> Bool {
+      endsConnection && other.endsConnection && close.text == other.close.text && node == other.node
+        && max(at - other.at, other.at - at) <= InternalErrors.simultaneity
+    }
+  }
+
   package static func check(_ record: HistoryRecord, _ shared: Analyses) -> CheckerReport {
     guard record.criteria.rules.countsInternalErrors else {
       return CheckerReport(findings: [], measures: [])
     }
     let reach = FailureReach(record.faults)
-    var logs = record.queues.map { _ in ViolationLog(limit: record.criteria.witnessLimit) }
-    var waits: [Int32: Int64]?
-    for event in record.timeline.map(\.event) {
-      guard case .sessionLost(let id, let reason) = event.event, let close = BrokerClose(reason),
-        close.code == replyCode, case let session = record.sessions[Int(id.rawValue)],
-        session.isLost,
-        let owner = session.owner,
-        let client = record.header.clients.first(where: { $0.id == owner.client }),
-        let place = record.header.queues.firstIndex(where: { $0.id == client.queue })
-      else { continue }
-      let queue = record.header.queues[place]
+    let failures = failures(in: record)
+    let waits = failures.isEmpty ? [:] : unansweredRequests(in: record)
+    let excused = failures.filter { failure in
       // A request that a fault left unanswered can end in an error long after that fault.
-      waits = waits ?? unansweredRequests(in: record)
-      let request = waits?[Int32(id.rawValue)] ?? .max
-      let since = min(request, session.confirms.unanswered.first?.writtenAt ?? .max).instant
-      if reach.mayFailRequest(to: queue, from: owner.node, in: min(since, event.at)...event.at) {
-        continue
-      }
+      let publish = record.sessions[Int(failure.session)].confirms.unanswered.first?.writtenAt
+      let since = min(waits[failure.session] ?? .max, publish ?? .max).instant
+      return reach.mayFailRequest(
+        to: record.header.queues[failure.place], from: failure.node,
+        in: min(since, failure.at)...failure.at)
+    }
+    var logs = record.queues.map { _ in ViolationLog(limit: record.criteria.witnessLimit) }
+    for failure in failures
+    where !excused.contains(where: {
+      $0.session == failure.session || $0.mayShareConnection(with: failure)
+    }) {
+      let queue = record.header.queues[failure.place]
       var witness = Witness(
-        from: event.at, to: event.at,
-        text: "the broker closed \(record.name(ofSession: Int32(id.rawValue))) of \(queue.name) at "
-          + "\(event.at.text) with \(close.text)")
-      (witness.isOutsideFailures, witness.client) = (true, client.id)
-      logs[place].add(witness)
+        from: failure.at, to: failure.at,
+        text: "the broker closed \(record.name(ofSession: failure.session)) of \(queue.name) at "
+          + "\(failure.at.text) with \(failure.close.text)")
+      (witness.isOutsideFailures, witness.client) = (true, failure.client)
+      logs[failure.place].add(witness)
     }
     let findings = record.queues.indices.map { place in
       let count = record.messageCount(of: place)
@@ -47,6 +65,20 @@ package struct InternalErrors: RecordChecker {
         exercises: [Exercise(.confirmedMessages, count)])
     }
     return CheckerReport(findings: findings, measures: [])
+  }
+
+  private static func failures(in record: HistoryRecord) -> [Failure] {
+    record.timeline.map(\.event).compactMap { event in
+      guard case .sessionLost(let id, let reason) = event.event, let close = BrokerClose(reason),
+        close.code == replyCode, case let session = record.sessions[Int(id.rawValue)],
+        session.isLost, let owner = session.owner,
+        let client = record.header.clients.first(where: { $0.id == owner.client }),
+        let place = record.header.queues.firstIndex(where: { $0.id == client.queue })
+      else { return nil }
+      return Failure(
+        session: Int32(id.rawValue), client: client.id, node: owner.node, place: place,
+        close: close, endsConnection: BrokerClose.endsConnection(reason), at: event.at)
+    }
   }
 
   /// By session: when it invoked its first request that got no answer.

@@ -19,6 +19,11 @@ package struct BrokerClose: Hashable, Sendable {
     self.text = text
   }
 
+  /// Whether the broker closed a whole connection, and not only a channel.
+  package static func endsConnection(_ loss: SessionLoss) -> Bool {
+    loss.words.hasPrefix(prefixes[0])
+  }
+
   /// Nil unless the broker ended the session with an error.
   package init?(_ loss: SessionLoss) {
     guard let prefix = Self.prefixes.first(where: loss.words.hasPrefix) else { return nil }

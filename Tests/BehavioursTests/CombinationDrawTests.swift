@@ -72,6 +72,19 @@ import Workloads
     #expect(both.controlPlan().queues.map(\.usage) == both.plan().queues.map(\.usage))
   }
 
+  /// Pollers make the consumers of a queue on a node no multiple of the channels per connection.
+  @Test func queuesShareNoConnection() throws {
+    var options = PlanOptions()
+    options.kinds = [.mirrored, .quorum]
+    options.use(CombinedWorkload.self)
+    options.set(WorkloadSettings.Entry("shared-connections", 3))
+    options.set(WorkloadSettings.Entry("pollers", 1))
+    let clients = try #require(options.plan().clients)
+    let connections = Dictionary(grouping: clients) { $0.connectionOwner ?? $0.description.id }
+    #expect(connections.values.contains { $0.count == 3 })
+    #expect(connections.values.allSatisfy { Set($0.map(\.description.queue)).count == 1 })
+  }
+
   @Test(arguments: 1...10 as ClosedRange<UInt64>)
   func aPlanIsReadBackUnchanged(seed: UInt64) throws {
     let plan = try options(seed: seed, kinds: QueueKind.defaults).plan()

@@ -74,6 +74,30 @@ import Testing
     #expect(found == expected)
   }
 
+  /// Sessions 0 and 2 are on n1. Only the first has a publish that the fault left unanswered.
+  @Test(
+    arguments: [
+      ("connection", 0, Judgement.held), ("connection", 1, .violated), ("channel", 0, .violated),
+    ])
+  func anExcuseCoversTheOtherChannelsOfItsConnection(
+    scope: String, pause: Int, expected: Judgement
+  ) {
+    var story = Story()
+    story.get(story.publish())
+    _ = story.begin()
+    for (id, name) in zip((0 as UInt32)..., ["kill", "start"]) {
+      story.fault(id, name, .began)
+      story.fault(id, name, .proved)
+    }
+    story.wait(.seconds(600))
+    let reason = SessionLoss("the broker closed the \(scope): 541 INTERNAL_ERROR")
+    story.add(.sessionLost(SessionID(0), reason: reason))
+    story.wait(.seconds(pause))
+    story.add(.sessionLost(SessionID(2), reason: reason))
+    story.drained()
+    #expect(story.check().judgement(.noInternalErrors) == expected)
+  }
+
   @Test(arguments: [(true, Judgement.held), (false, .violated)])
   func aTransferExcusesOnlyTheQueuesThatMoved(hasMoved: Bool, expected: Judgement) {
     let found = closed(with: "541 INTERNAL_ERROR") { story in

@@ -111,7 +111,9 @@ package struct CombinedWorkload: Workload {
     var clients = own.clients(nodes: nodes, queues: sources)
     if combination.consumerStyle.consumesExclusively { clients.keepOneSubscriber(on: nodes) }
     for index in clients.indices { equip(&clients[index], number: index, as: combination) }
-    clients.shareConnections(among: combination.channelsPerConnection, on: nodes)
+    for queue in sources {
+      clients.shareConnections(among: combination.channelsPerConnection, on: nodes, of: queue.id)
+    }
     for queue in sources.prefix(sources.count / combination.boundQueues) {
       for further in combination.furtherPublishers {
         for node in nodes {
