@@ -72,6 +72,29 @@ import Workloads
     #expect(both.controlPlan().queues.map(\.usage) == both.plan().queues.map(\.usage))
   }
 
+  @Test func theScenariosOfANightRepeatNoDraw() throws {
+    var drawn: [[String]] = []
+    for name in ["generated", "busy-links"] + ScenarioLibrary.suite {
+      var options = try PlanOptions(#require(ScenarioLibrary.named(name)))
+      (options.seed, options.kinds) = (5, [.quorum])
+      if ScenarioLibrary.suite.contains(name) {
+        options.use(GeneratedWorkload.self)
+        options.queuesOfKind = 12
+      }
+      drawn += options.plan().queues.compactMap { $0.usage?.behaviours.map(\.name) }
+    }
+    #expect(Set(drawn).count == 2 * 8 + ScenarioLibrary.suite.count * 12)
+  }
+
+  /// Otherwise the faults would be blamed for a failure that the operator alone causes.
+  @Test func theControlLastsUntilTheOperatorHasActed() throws {
+    var options = try options(seed: 1, kinds: [.quorum])
+    options.use(CombinedWorkload.self)
+    #expect(options.controlPlan().load == .seconds(10))
+    options.set(WorkloadSettings.Entry("redeclares-ns", 10_000_000_000))
+    #expect(options.controlPlan().load > .seconds(14))
+  }
+
   /// Pollers make the consumers of a queue on a node no multiple of the channels per connection.
   @Test func queuesShareNoConnection() throws {
     var options = PlanOptions()

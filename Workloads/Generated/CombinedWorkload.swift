@@ -54,8 +54,12 @@ package struct CombinedWorkload: Workload {
   }
 
   /// Late consumers must overlap with the publishers, or all messages may have expired before.
+  /// Operators act near the end of a stall, and a policy is removed only at the second one.
   package static func shortestLoad(with settings: WorkloadSettings) -> Duration {
-    .nanoseconds(settings.value(of: Behaviour.lateConsumers.parameter)) + .seconds(4)
+    let operators: [Behaviour] = [.policyChanges, .purges, .redeclares]
+    let isOperated = operators.contains { settings.value(of: $0.parameter) != 0 }
+    let lateness = Duration.nanoseconds(settings.value(of: Behaviour.lateConsumers.parameter))
+    return max(lateness, isOperated ? backlog.stall * 4 : .zero) + .seconds(4)
   }
 
   private static func combination(_ settings: WorkloadSettings, seed: UInt64 = 0) -> Combination {

@@ -5,6 +5,9 @@ import Scenarios
 import Workloads
 
 extension PlanOptions {
+  /// The most queue groups that a cell of the default night has.
+  private static let drawsPerCell = 12
+
   var isGenerated: Bool { workload == GeneratedWorkload.self && !omitsDraws }
 
   /// Whether the run or one of its groups has behaviours, drawn or set.
@@ -61,9 +64,10 @@ extension PlanOptions {
         return GroupOptions(written: group, options: own)
       }
     }
-    // The scenarios of a suite continue one sequence, so that a night repeats few pairs.
-    let first =
-      ScenarioLibrary.suite.firstIndex(of: scenario.name).map { ($0 + 1) * drawn.groups.count } ?? 0
+    // The scenarios of a night continue one sequence, so that it repeats few pairs.
+    let place = (["generated"] + ScenarioLibrary.suite + ["busy-links"]).firstIndex(
+      of: scenario.name)
+    let first = (place ?? 0) * max(Self.drawsPerCell, drawn.groups.count)
     var sequences: [[WorkloadSettings.Entry]: CombinationDraws] = [:]
     for index in drawn.groups.indices where drawn.groups[index].options.isGenerated {
       let fixed = drawn.groups[index].options.fixedParameters
