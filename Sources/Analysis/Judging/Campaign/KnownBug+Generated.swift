@@ -89,6 +89,19 @@ extension KnownBug {
       cause: "The channel subscribes to the new queue, and then removes its state for that name.",
       symptoms: [.progress, .eventualDrain, .noOrphans], conditions: [.redeclares],
       signs: [.state(.forgottenConsumer)]),
+    KnownBug(
+      scenario: "repeated-consume-ok",
+      title: "A consume is answered twice if a member of its quorum queue stops meanwhile",
+      links: [], versions: "seen on 3.13.7", fixedIn: [4, 1], isCauseConfirmed: false,
+      cause: "The channel queues its answer before it asks the queue, and again when it retries.",
+      symptoms: [.deliveryProtocol], signs: [.retriedConsumes]),
+    KnownBug(
+      scenario: "repeated-consume-ok",
+      title: "A channel crashes after it has answered a consume twice",
+      links: [], versions: "seen on 3.13.7", fixedIn: [4, 1], isCauseConfirmed: false,
+      cause: "With each answer, it adds the consumer's tag to a set that must not have it yet.",
+      symptoms: [.cleanLogs], crashSite: "rabbit_channel:consumer_monitor",
+      conditions: [.crashReason("{key_exists,")]),
     deliveryAfterCancel(.plain), deliveryAfterCancel(.mirrored),
     KnownBug(
       scenario: "cancelled-consumer",

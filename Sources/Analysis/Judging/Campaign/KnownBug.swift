@@ -101,6 +101,8 @@ package struct KnownBug: Hashable, Sendable {
     case blockedSinceRemoval
     /// Each delivery to an unknown consumer directly followed a cancel that a failure had delayed.
     case cancelDuringFailure
+    /// Each protocol error is a second consume-ok, directly after a consume that was retried.
+    case retriedConsumes
   }
 
   /// What stoat_state.erl recognises in the states of a queue's processes.

@@ -27,7 +27,12 @@ extension BugEvidence {
   }
 
   func hasInterruptedCancels(_ queue: QueueResult) -> Bool {
-    InterruptedCancels(of: queue.description.id, in: events, under: effects)
+    InterruptedRequests(cancelsOf: queue.description.id, in: events, under: effects)
+      .explain(queue.finding(.deliveryProtocol)?.witnesses ?? [])
+  }
+
+  func hasRetriedConsumes(_ queue: QueueResult) -> Bool {
+    InterruptedRequests(consumesOf: queue.description.id, in: events)
       .explain(queue.finding(.deliveryProtocol)?.witnesses ?? [])
   }
 

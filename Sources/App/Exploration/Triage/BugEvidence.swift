@@ -200,6 +200,7 @@ final class BugEvidence {
     case .resubscribedWithDeliveries: return failsOnlyAtResubscriptions(queue)
     case .blockedSinceRemoval: return isBlockedSinceRemoval(queue)
     case .cancelDuringFailure: return hasInterruptedCancels(queue)
+    case .retriedConsumes: return hasRetriedConsumes(queue)
     case .reversedBatches: return hasReversedBatches(queue)
     case .downSinceMaintenance: return isDownSinceMaintenance(queue)
     case .logged, .partitionAtReset, .partitionAfterPause: return shows(sign, in: [])

@@ -188,8 +188,24 @@ import Testing
     let at = run.time(start + 1 + delay)
     let breach = Witness(message: nil, operations: [], from: at, to: at, text: "")
     #expect(
-      InterruptedCancels(of: Self.queue, in: events, under: effects).explain([breach])
+      InterruptedRequests(cancelsOf: Self.queue, in: events, under: effects).explain([breach])
         == isExplained)
+  }
+
+  @Test(arguments: [(37, "60.21", true), (2, "60.21", false), (37, "60.31", false)])
+  func onlyARetriedConsumeExplainsASecondAnswer(wait: Int, method: String, isExplained: Bool) {
+    let call = Invocation(
+      operation: OperationID(0), client: ClientID(0), queue: Self.queue,
+      action: .consume(prefetch: 1))
+    let at = Instant.zero + .milliseconds(wait)
+    let events = [
+      TimedEvent(at: .zero, .invoked(call)),
+      TimedEvent(at: at, .completed(call.operation, .ok(.accepted))),
+    ]
+    let text = "a method that is not valid now: \(method) on channel 1, which is open"
+    let breach = Witness(message: nil, operations: [], from: at, to: at, text: "\(text)")
+    let consumes = InterruptedRequests(consumesOf: Self.queue, in: events)
+    #expect(consumes.explain([breach]) == isExplained)
   }
 
   @Test func aReversedBatchExplainsNoLoss() throws {
