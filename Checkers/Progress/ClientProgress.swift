@@ -33,10 +33,11 @@ struct PublisherProgress: Sendable {
 
   mutating func write(_ message: Int32, at now: Instant) { unanswered.append((message, now)) }
 
-  mutating func answer(_ message: Int32) {
+  /// A channel answers a returned publish itself, so that overtakes those which wait for the queue.
+  mutating func answer(_ message: Int32, isReturned: Bool) {
     guard let place = unanswered.firstIndex(where: { $0.message == message }) else { return }
     unanswered.remove(at: place)
-    latestAnswered = max(latestAnswered, message)
+    if !isReturned { latestAnswered = max(latestAnswered, message) }
   }
 
   /// A new session does not end the wait for a confirm.

@@ -231,7 +231,7 @@ package struct SessionTranslation: Sendable {
     case .returned(let returned):
       .returned(
         incarnation: incarnation,
-        returned.token == nil && style.mode == .confirmed
+        returned.token == nil && !returned.isOverdue && style.mode == .confirmed
           ? .foreign : body.decode(returned.body).message)
     }
   }

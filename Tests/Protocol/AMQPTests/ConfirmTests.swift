@@ -143,6 +143,19 @@ import Testing
     #expect(bench.outcome(of: 12) == .indefinite(.ambiguousReturn))
   }
 
+  /// Otherwise the confirm that follows it could be taken for a promise to deliver.
+  @Test func theReturnOfAnExpiredPublishIsRecognised() throws {
+    var bench = try ChannelBench()
+    try bench.submit(11, .publish(Publication(routingKey: "q", body: [1])))
+    bench.now = Script.second(10)
+    try bench.feed(.timer)
+    _ = bench.take()
+    try bench.hear(.return(ReturnArguments(exchange: "", routingKey: "q")), body: [1])
+    var returned = ReturnedMessage(token: nil, lowestUnanswered: 2, replyCode: 312, body: [1])
+    returned.isOverdue = true
+    #expect(bench.take().actions == [.event(.answer(incarnation: 7, .returned(returned)))])
+  }
+
   @Test func aReturnAfterItsAckIsReportedAsForeign() throws {
     var bench = try ChannelBench()
     try bench.publish(11...11, mandatory: true)

@@ -117,11 +117,15 @@ import Testing
         translation.event(for: .completed(token: 1, outcome: .ok(.message(fetched))))
           == .completed(OperationID(1), .message(incarnation: 3, receipt)))
       for token in [nil, 5] as [UInt64?] {
-        let returned = ReturnedMessage(
+        var returned = ReturnedMessage(
           token: token, lowestUnanswered: 1, replyCode: 312, body: bytes)
         #expect(
           translation.event(for: .answer(incarnation: 3, .returned(returned)))
             == .returned(incarnation: 3, token == nil ? .foreign : message))
+        returned.isOverdue = true
+        #expect(
+          translation.event(for: .answer(incarnation: 3, .returned(returned)))
+            == .returned(incarnation: 3, message))
       }
     }
   }

@@ -85,8 +85,9 @@ extension RabbitMQMachine {
   private mutating func returned(_ arguments: ReturnArguments, _ bytes: [UInt8]) {
     let fingerprint = UnconfirmedPublishes.Fingerprint(
       exchange: arguments.exchange, routingKey: arguments.routingKey, messageID: nil, body: bytes)
-    let token = unconfirmed.note(arguments, of: fingerprint)
-    tell(.returned(incarnation: incarnation, token == nil ? .foreign : body.decode(bytes).message))
+    let isOwn =
+      unconfirmed.note(arguments, of: fingerprint) != nil || unconfirmed.isOverdue(fingerprint)
+    tell(.returned(incarnation: incarnation, isOwn ? body.decode(bytes).message : .foreign))
   }
 
   /// A tag of 0 with `multiple` means everything so far.

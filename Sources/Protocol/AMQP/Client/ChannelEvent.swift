@@ -49,6 +49,8 @@ package struct ReturnedMessage: Hashable, Sendable {
   package var replyCode: UInt16
   /// The body.
   package var body: [UInt8]
+  /// Whether it belongs to a publish that has timed out, and so has no token.
+  package var isOverdue = false
 
   /// A message that came back.
   package init(token: UInt64?, lowestUnanswered: UInt64, replyCode: UInt16, body: [UInt8]) {

@@ -151,9 +151,10 @@ extension ChannelMachine {
     let fingerprint = UnconfirmedPublishes.Fingerprint(
       exchange: arguments.exchange, routingKey: arguments.routingKey,
       messageID: content.properties.messageID, body: content.body)
-    let returned = ReturnedMessage(
+    var returned = ReturnedMessage(
       token: unconfirmed.note(arguments, of: fingerprint), lowestUnanswered: lowest,
       replyCode: arguments.replyCode, body: content.body)
+    returned.isOverdue = unconfirmed.isOverdue(fingerprint)
     output.actions.append(.event(.answer(incarnation: incarnation, .returned(returned))))
   }
 

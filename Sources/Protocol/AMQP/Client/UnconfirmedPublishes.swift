@@ -110,6 +110,11 @@ package struct UnconfirmedPublishes: Sendable {
       .map { Completion(token: $0.token, outcome: .indefinite(.lost(reason))) }
   }
 
+  /// Whether a return can only be that of a publish whose deadline has passed.
+  package func isOverdue(_ fingerprint: Fingerprint) -> Bool {
+    expired.contains(fingerprint) && !entries.contains { $0.fingerprint == fingerprint }
+  }
+
   /// Ties a return to its publish and gives back that one's token; nil unless that is certain.
   package mutating func note(_ arguments: ReturnArguments, of fingerprint: Fingerprint) -> UInt64? {
     var candidates: [Int] = []
