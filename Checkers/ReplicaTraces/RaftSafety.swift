@@ -31,7 +31,12 @@ struct RaftSafety {
     for event in events where event.kind == .change {
       checkChange(event, after: trace?.election(of: event.term, by: event.node))
     }
-    for event in events where event.kind == .leader {
+    // A leader resumes its term after a transfer has failed, and may have more members by then.
+    var led: [NodeID: Int] = [:]
+    for event in events {
+      if [.recover, .follower].contains(event.kind) { led[event.node] = nil }
+      guard event.kind == .leader, led.updateValue(event.term, forKey: event.node) != event.term
+      else { continue }
       guard let votes = event.support, votes.count * 2 <= votes.voters else { continue }
       add(
         .minorityElection, event,

@@ -189,6 +189,14 @@ import Testing
       try failures([damaged] + leaders, corrupted: NodeID(1)) == (isViolated ? [.twoLeaders] : []))
   }
 
+  /// The only member is elected and adds another. It then waits in vain for a transfer.
+  @Test(arguments: [(2, false), (3, true)])
+  func aLeaderThatResumesItsTermNeedsNoVotes(term: Int, isViolated: Bool) throws {
+    let leader = trace(
+      "raft 0 leader 1 2 n1 9 1 9 9 0 n1 1,1 .", "raft 0 leader 2 \(term) n1 9 1 9 9 0 n1,n2 1,2 .")
+    #expect(try failures([leader, trace(), trace()]).contains(.minorityElection) == isViolated)
+  }
+
   @Test(arguments: [("1,1", false), ("1,2", true), ("2,3", false), ("2,4", true), ("3,5", false)])
   func aLeaderNeedsMoreThanHalfOfTheVotes(votes: String, isViolated: Bool) throws {
     let leader = trace("raft 0 leader 1 2 n1 9 1 9 9 0 n1,n2,n3 \(votes) .")
