@@ -17,6 +17,8 @@ package enum DeadLetterOrder: RecordChecker {
     var session: Int32
     var subscription: Int
     var receiver: Int32
+    /// The dead-letter queue may deliver by priority.
+    var priority: UInt8?
   }
 
   package static func check(_ record: HistoryRecord, _ shared: Analyses) -> CheckerReport {
@@ -35,15 +37,16 @@ package enum DeadLetterOrder: RecordChecker {
     var latest: [Route: (discard: Hold, letter: Hold)] = [:]
     for (discard, letter) in discards(of: queue) {
       let subscription = consumes[discard.session]?.firstPlace { $0 < discard.position } ?? 0
+      let other = record.messages[Int(discard.message)].message
       let route = Route(
-        session: discard.session, subscription: subscription, receiver: letter.session)
+        session: discard.session, subscription: subscription, receiver: letter.session,
+        priority: queue.usage.marks.priority(of: other))
       guard let earlier = latest.updateValue((discard, letter), forKey: route),
         queue.isCalm(
           from: earlier.discard.receivedAt, to: max(letter.receivedAt, earlier.letter.receivedAt))
       else { continue }
       pairs += 1
       guard letter.tag < earlier.letter.tag else { continue }
-      let other = record.messages[Int(discard.message)].message
       log.add(
         record.witness(
           of: earlier.letter, since: earlier.discard.endedAt,

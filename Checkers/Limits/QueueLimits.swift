@@ -102,7 +102,8 @@ package struct QueueLimits: RecordChecker {
   }
 
   /// A queue that rejects publishes may take those in flight, but none once it has been over its
-  /// limit for a while. A new channel of the embedded broker learns that only from an answer.
+  /// limit for a while. A new channel of the embedded broker learns that only from the queue's
+  /// answer to a publish.
   private mutating func checkConfirms() {
     guard policy.rejectsPublishes, let limit = policy.maxLength.map({ $0 * periods.factor }) else {
       return
@@ -113,7 +114,8 @@ package struct QueueLimits: RecordChecker {
         ? from + Self.tolerance...to : nil
     }
     let publishes = queue.recorded.messages.map { record.messages[Int($0)] }
-    let firstAnswers = Dictionary(publishes.map { ($0.session, $0.endedAt) }, uniquingKeysWith: min)
+    let routed = publishes.filter { !$0.flags.contains(.returned) }
+    let firstAnswers = Dictionary(routed.map { ($0.session, $0.endedAt) }, uniquingKeysWith: min)
     for message in publishes where message.isConfirmed && message.flags.contains(.numbered) {
       let (from, to) = (message.invokedAt, message.confirmedAt)
       if queue.release == nil, from <= firstAnswers[message.session] ?? .max { continue }

@@ -173,6 +173,19 @@ import Workloads
 
   // MARK: - Priorities
 
+  @Test(arguments: [false, true]) func onlyDeadLettersOfOnePriorityKeepTheirOrder(areEqual: Bool)
+    throws
+  {
+    var run = BehaviourStory([.init("dead-letters", 1), .init("message-priorities", 2)])
+    let marks = run.marks
+    let first = run.publish()
+    let second = run.publish { (marks.priority(of: $0) == marks.priority(of: first)) == areEqual }
+    for message in [first, second] { run.story.deliver(message) }
+    run.story.settle(second, .discard, multiple: true)
+    for letter in [second, first] { run.process(letter, by: 4, redelivered: true) }
+    #expect(try run.violations().contains(.deadLetterOrder) == areEqual)
+  }
+
   @Test(arguments: [
     (QueueKind.plain, "4.2.5", true), (.quorum, "4.3.6", true), (.quorum, "3.13.7", false),
   ])

@@ -71,7 +71,8 @@ import Workloads
 
   @Test func generatedPlansRaiseNoFalseAlarm() async throws {
     var (total, unknown) = (0, 0)
-    for seed in Self.first..<Self.first + Self.count {
+    // In seed 3256, the first answer on a new channel is a return.
+    for seed in Array(Self.first..<Self.first + Self.count) + (Self.count < 100 ? [3256] : []) {
       var options = try PlanOptions(#require(ScenarioLibrary.named("generated")))
       options.kinds = [.quorum, seed % 2 == 0 ? .mirrored : .plain]
       (options.seed, options.queuesOfKind) = (seed, 1)
