@@ -54,7 +54,7 @@ package struct CombinedWorkload: Workload {
   }
 
   /// Late consumers must overlap with the publishers, or all messages may have expired before.
-  /// Operators act near the end of a stall, and a policy is removed only at the second one.
+  /// Operators act near the end of the first or second stall, and the effects take seconds.
   package static func shortestLoad(with settings: WorkloadSettings) -> Duration {
     let operators: [Behaviour] = [.policyChanges, .purges, .redeclares]
     let isOperated = operators.contains { settings.value(of: $0.parameter) != 0 }
@@ -187,14 +187,14 @@ package struct CombinedWorkload: Workload {
   }
 
   /// A single consumer sees the order of all dead letters. It fails over, so that it outlives its
-  /// node.
+  /// node. Its prefetch takes a whole backlog, so a queue with a limit is full only until it joins.
   private func deadLetterConsumer(
     number: Int, of queue: QueueID, among nodes: [NodeID], _ combination: Combination
   ) -> ClientPlan {
     let node = nodes[Int(combination.seed(of: number) % UInt64(nodes.count))]
     var client = ClientPlan(
       ClientDescription(id: ClientID(UInt32(number)), role: .consumer, node: node, queue: queue),
-      .consume(Consumption(prefetch: 20, hold: .zero)))
+      .consume(Consumption(prefetch: 1_000, hold: .zero)))
     client.failoverNodes = Set(nodes).sorted()
     client.lifecycle = ConsumerLifecycle(joinDelay: combination.deadLetterJoinDelay)
     return client

@@ -19,9 +19,9 @@ struct QueueOperator: Sendable {
   }
 
   /// The life of a policy.
-  private static let policyActions: [OperatorAction] = [
-    .changePolicy, .removePolicy, .setPolicy, .removePolicy, .setPolicy,
-  ]
+  private static let policyActions: [OperatorAction] = [.removePolicy, .setPolicy, .changePolicy]
+  /// A queue may go on applying a removed limit for some seconds. Only a longer absence is judged.
+  private static let policyAbsence = Duration.seconds(6)
   /// How long after the last change of the cluster its metadata may be changed.
   private static let settlingTime = Duration.seconds(3)
 
@@ -107,8 +107,8 @@ struct QueueOperator: Sendable {
   private mutating func next(_ duty: Duty) -> Instant {
     let (mean, stall) = (interval(of: duty).nanoseconds, usage.stall.nanoseconds)
     let due = clock.now() + .nanoseconds(draws.draw(in: mean / 2...mean + mean / 2))
-    guard stall > 0, duty != .changePolicy || nextPolicyAction != .setPolicy, draws.index(of: 4) > 0
-    else { return due }
+    if duty == .changePolicy, nextPolicyAction == .setPolicy { return due + Self.policyAbsence }
+    guard stall > 0, draws.index(of: 4) > 0 else { return due }
     let stallEnd = began + usage.stall * Int(((due - began).nanoseconds / (2 * stall) + 1) * 2)
     return max(due, stallEnd + .nanoseconds(-draws.draw(in: stall / 10...stall / 4)))
   }
@@ -124,11 +124,21 @@ struct QueueOperator: Sendable {
       && clock.now() - lastFault >= Self.settlingTime
   }
 
-  /// Repeats the declaration until it succeeds, since the delete may have taken effect. If a fault
-  /// begins meanwhile, it must succeed afterwards: a node that is cut off may answer for the old
-  /// queue.
+  /// A delete without an answer may be half done, or still running. A declaration would then
+  /// succeed for a queue that has no members, or that is about to go.
+  private mutating func delete() async throws {
+    let deadline = Deadline(after: plan.deadlines.recovery, from: clock.now())
+    while try await send(.delete, .delete(OperationID(0), queue: queue.name)) != .ok,
+      !deadline.hasPassed(at: clock.now())
+    {
+      try await clock.sleep(for: .seconds(1))
+    }
+  }
+
+  /// Repeats the declaration until it succeeds. If a fault begins meanwhile, it must succeed
+  /// afterwards: a node that is cut off may answer for the old queue.
   private mutating func redeclare() async throws {
-    try await send(.delete, .delete(OperationID(0), queue: queue.name))
+    try await delete()
     try await clock.sleep(for: .milliseconds(draws.index(of: 2) * draws.index(of: 1_000)))
     var declared = executor.witnesses?.deadLettering(queue) ?? queue
     declared.groupSize = queue.replicas(among: plan.cluster.nodes)
