@@ -2,7 +2,7 @@
 
 A mutant is a suspect if it acted in a group that failed, and had not passed there before. It is caught if
   - it acts and the group fails again in one of its next two runs alone on that group, and
-  - the group passes in a run without mutants on it, and fails in none, except by a known bug.
+  - the group passes in a run without mutants on it, and fails in none, except in another way by a known bug.
 A failure that Stoat labels as a known bug of the unmodified release can repeat by chance. It counts only if the
 group passes in two runs without any mutant in the broker, and no unmutated group of the cell shows that bug.
 """
@@ -46,6 +46,10 @@ class Case:
         return any(trial.is_cluster_failure or self.mutant in trial.unattributed for trial in trials)
 
 
+def failures(trial: Trial) -> set[tuple[str, str]]:
+    return {(queue.name, violation) for queue in trial.invalid for violation in queue.violated}
+
+
 class CellEvidence:
     def __init__(self, runs: list[Run]) -> None:
         self.runs = runs
@@ -57,10 +61,12 @@ class CellEvidence:
         # What fails without mutants proves nothing about them.
         self.unreliable_groups = {trial.group for trial in unprovoked if not trial.bugs}
         self.native_bugs = {bug for trial in unprovoked for bug in trial.bugs}
+        self.native_failures = {failure for trial in unprovoked for failure in failures(trial)}
         self.cases = [case for trials in self.groups.values() for case in self._cases(trials)]
 
     def is_evidence(self, trial: Trial) -> bool:
-        return bool(trial.invalid) and not trial.bugs & self.native_bugs
+        """A known bug may lack its label, so a violation that the queue also had without mutants is none."""
+        return bool(failures(trial) - self.native_failures) and not trial.bugs & self.native_bugs
 
     def _cases(self, trials: list[Trial]) -> list[Case]:
         cases = []
