@@ -213,7 +213,7 @@ import Testing
 
   @Test func aKnownCrashDoesNotExplainALossBesideIt() {
     let match = KnownMatch(finding("at-least-once", at: "ra_lib:unwrap/1"), version: "4.3.6") {
-      $0 != .transactions
+      ![.transactions, .redeclares, .resubscriptions].contains($0)
     }
     #expect(match.text.hasSuffix("at-least-once has no known match."))
   }

@@ -5,7 +5,7 @@ import Operations
 extension KnownBug {
   /// Found by generated workloads. They have no scenario; most have a script in docs/reports.
   package static let foundByBehaviours =
-    entries + cancelsDuringDelete + requestsWhileDown
+    entries + cancelsDuringDelete + requestsWhileDown + wrongSettlements
 
   private static let entries = [
     KnownBug(
@@ -102,6 +102,22 @@ extension KnownBug {
       cause: "With each answer, it adds the consumer's tag to a set that must not have it yet.",
       symptoms: [.cleanLogs], crashSite: "rabbit_channel:consumer_monitor",
       conditions: [.crashReason("{key_exists,")]),
+    KnownBug(
+      scenario: "lost-queue-status",
+      title: "A channel that misses a quorum queue's status ignores its limit, or gets only nacks",
+      links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
+      cause: "The queue says once that it is full or has room, in a message that can be lost.",
+      symptoms: [.queueLimits, .progress], conditions: [.nodeFailureOrBusyLink],
+      signs: [.missedStatus]),
+    cancelLeavesBacklog(.plain), cancelLeavesBacklog(.mirrored),
+    KnownBug(
+      scenario: "cancel-leaves-backlog", queueType: .mirrored,
+      title: "A mirror crashes after the single active consumer of its queue has cancelled",
+      links: [], versions: "seen on 3.13.7", fixedIn: [4], isCauseConfirmed: false,
+      cause: "The master delivers a new message directly, although the queue is not empty.",
+      symptoms: [.cleanLogs], crashSite: "rabbit_mirror_queue_slave:process_instruction",
+      conditions: [.singleActiveConsumer, .crashReason("{badmatch,false}")],
+      signs: [.skippedBacklog]),
     deliveryAfterCancel(.plain), deliveryAfterCancel(.mirrored),
     KnownBug(
       scenario: "cancelled-consumer",
@@ -112,11 +128,24 @@ extension KnownBug {
       symptoms: [.eventualDrain, .noOrphans], conditions: [.nodeFailure],
       signs: [.state(.abandonedConsumer)]),
     KnownBug(
+      scenario: "leader-change-while-down",
+      title: "Quorum queues leave messages stuck unacked after a leader change", links: [],
+      versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: true,
+      cause: "A consumer whose node is reported down twice is never monitored again.",
+      symptoms: [.eventualDrain], conditions: [.behaviours, .nodeFailure],
+      signs: [.state(.suspectedConsumer)]),
+    KnownBug(
       scenario: "use-during-delete",
       title: "A request to a quorum queue that is being deleted closes its connection",
       links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
       cause: "The queue's members stop before its record is removed, and channels find them gone.",
       symptoms: [.noInternalErrors], conditions: [.redeclares], signs: [.errorsDuringDelete]),
+    KnownBug(
+      scenario: "use-during-delete",
+      title: "Publishes to a quorum queue that is being deleted are never acked or nacked",
+      links: [], versions: "seen on 4.3.6", isCauseConfirmed: false,
+      cause: "Inferred from logs: a channel publishes to the queue after its notice of the end.",
+      symptoms: [.confirmProtocol], conditions: [.redeclares], signs: [.unansweredDuringDelete]),
     duringDelete("publishes to", at: "rabbit_channel:deliver_to_queues", "{shutdown,delete}"),
     duringDelete("consumes from", at: "rabbit_quorum_queue:consume", "{badmatch,{error,"),
     KnownBug(
@@ -150,6 +179,32 @@ extension KnownBug {
       symptoms: [.cleanLogs], crashSite: "ra_range:extend",
       conditions: [.crashReason("{cannot_extend,")]),
   ]
+
+  /// A settlement that reaches the wrong message can repeat or lose it.
+  private static let wrongSettlements: [KnownBug] = {
+    let repeats: [Guarantee] = [
+      .noResurrection, .exclusiveHold, .prefetch, .deadLetters, .deadLetterOrder, .linearizableFIFO,
+      .linearizableBag,
+    ]
+    return [("repeat", repeats), ("lose", [.atLeastOnce])].flatMap { effect, symptoms in
+      let resent = KnownBug(
+        scenario: "resent-settlement",
+        title: "A settlement that a channel sends again to a new leader can \(effect) a message",
+        links: [], versions: "seen on 4.2.5 and 4.3.6", isCauseConfirmed: false,
+        cause: "A new consumer with the same tag numbers its deliveries from 0 again.",
+        symptoms: symptoms, conditions: [.nodeFailure, .resubscriptions],
+        signs: [.resubscribedDuringFailure])
+      return [resent]
+        + [QueueKind.quorum, .mirrored, .plain].map { type in
+          KnownBug(
+            scenario: "settle-after-redeclare", queueType: type,
+            title: "Settling a delivery of a deleted queue can \(effect) a message of the new one",
+            links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
+            cause: "The channel sends the old delivery's number to the queue that has the name.",
+            symptoms: symptoms, conditions: [.redeclares], signs: [.staleSettlements])
+        }
+    }
+  }()
 
   /// 4.3 moved the code to a function of its own.
   private static let cancelsDuringDelete = ["handle_method", "cancel_consumer"].flatMap {
@@ -197,6 +252,17 @@ extension KnownBug {
 
   /// Every bug that triage can match.
   package static let labelled = all + foundBySearch + foundByBehaviours
+
+  private static func cancelLeavesBacklog(_ type: QueueKind) -> KnownBug {
+    KnownBug(
+      scenario: "cancel-leaves-backlog", queueType: type,
+      title: "After a single active consumer cancels, new messages overtake those that wait",
+      links: ["\(server)/commit/8cb313d5a1"], versions: "seen on 3.13.7; fixed in 4.0.0",
+      fixedIn: [4], isCauseConfirmed: false,
+      cause: "A classic queue activates the next consumer, but does not deliver to it.",
+      symptoms: [.channelOrder, .linearizableFIFO, .flaggedRedelivery],
+      conditions: [.singleActiveConsumer], signs: [.skippedBacklog])
+  }
 
   private static func deliveryAfterCancel(_ type: QueueKind) -> KnownBug {
     KnownBug(

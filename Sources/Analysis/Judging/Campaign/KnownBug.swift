@@ -90,6 +90,8 @@ package struct KnownBug: Hashable, Sendable {
     case mixedSettlements
     /// Each internal error answered a request during a delete, and nothing else failed.
     case errorsDuringDelete
+    /// Each publish that got no answer was written during a delete.
+    case unansweredDuringDelete
     /// The queue failed only from the maintenance of its one node until that node's next boot.
     case downSinceMaintenance
     /// Each message that was repeated, late or left unacked met a resubscription.
@@ -103,6 +105,14 @@ package struct KnownBug: Hashable, Sendable {
     case cancelDuringFailure
     /// Each protocol error is a second consume-ok, directly after a consume that was retried.
     case retriedConsumes
+    /// Each wrong message was held by a channel when that settled a delivery of a deleted queue.
+    case staleSettlements
+    /// Each wrong message was among the first of a consumer that subscribed again during a failure.
+    case resubscribedDuringFailure
+    /// Since a failure, each wrongly answered publisher has got other answers than the rest.
+    case missedStatus
+    /// After a cancel, a new message overtook the waiting ones.
+    case skippedBacklog
   }
 
   /// What stoat_state.erl recognises in the states of a queue's processes.
@@ -208,9 +218,14 @@ package struct KnownBug: Hashable, Sendable {
       || signs.contains(.state(.missingReplica)) || signs.contains(.downSinceMaintenance)
   }
 
+  /// Its client connects again, and the queue takes back what the channel held.
+  private var crashesOnlyChannel: Bool {
+    ["rabbit_channel:", "rabbit_quorum_queue:consume"].contains { crashSite?.hasPrefix($0) == true }
+  }
+
   /// Whether it can leave clients or messages stuck.
   package var canStall: Bool {
-    canBreakQueue || signs.contains(.lateConfirms)
+    canBreakQueue && !crashesOnlyChannel || signs.contains(.lateConfirms)
       || symptoms.contains { [.eventualDrain, .progress, .noOrphans].contains($0) }
   }
 
@@ -224,7 +239,9 @@ package struct KnownBug: Hashable, Sendable {
     }
     // The messages of a sequence gap get no confirm until they are lost.
     if canBreakQueue || signs.contains(.lateConfirms) { return true }
-    if signs.contains(.blockedSinceRemoval) { return isOfPublishers(stall) }
+    if signs.contains(.blockedSinceRemoval) || signs.contains(.missedStatus) {
+      return isOfPublishers(stall)
+    }
     return (named.isEmpty ? [.starvedConsumer] : named).contains {
       isOfPublishers($0) == isOfPublishers(stall)
     }

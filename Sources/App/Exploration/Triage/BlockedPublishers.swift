@@ -40,9 +40,14 @@ struct BlockedPublishers {
 
   /// Whether a queue has no other violation than these nacks, and the stalls of their publishers.
   func explain(_ queue: QueueResult) -> Bool {
-    let clients = Set(messages.map(\.client))
-    return queue.deciding.filter(queue.violates).allSatisfy { guarantee in
-      (queue.finding(guarantee)?.witnesses ?? []).allSatisfy { witness in
+    queue.hasOnlyWrongAnswers(to: messages, orStallsOf: Set(messages.map(\.client)))
+  }
+}
+
+extension QueueResult {
+  func hasOnlyWrongAnswers(to messages: Set<MessageID>, orStallsOf clients: Set<ClientID>) -> Bool {
+    deciding.filter(violates).allSatisfy { guarantee in
+      (finding(guarantee)?.witnesses ?? []).allSatisfy { witness in
         switch guarantee {
         case .queueLimits: witness.message.map(messages.contains) == true
         case .progress: witness.client.map(clients.contains) == true

@@ -36,20 +36,54 @@ extension BugEvidence {
       .explain(queue.finding(.deliveryProtocol)?.witnesses ?? [])
   }
 
-  func hasReversedBatches(_ queue: QueueResult) -> Bool {
-    let losses = effects.only(
-      .failures + (plan.cluster.distributionBuffer == nil ? [] : [.delayed]))
-    return ReversedBatches(of: queue.description.id, in: events, after: losses).explain(queue)
+  /// A dead-letter queue shows what happened in its source.
+  func hasStaleSettlements(_ queue: QueueResult) -> Bool {
+    let own = queue.description.id
+    let source = plan.queues.first { $0.options.deadLetters == own }?.id ?? own
+    return StaleSettlements(of: source, in: events).explain(queue)
   }
 
+  func hasResentSettlements(_ queue: QueueResult) -> Bool {
+    let resent = ResentSettlements(
+      of: queue.description.id, in: events, under: effects.only(.failures))
+    return queue.hasViolations(onlyOf: resent.messages)
+  }
+
+  /// In these, a channel can miss what a quorum queue sends it.
+  private var lossyPeriods: FaultEffects {
+    effects.only(.failures + (plan.cluster.distributionBuffer == nil ? [] : [.delayed]))
+  }
+
+  func hasReversedBatches(_ queue: QueueResult) -> Bool {
+    ReversedBatches(of: queue.description.id, in: events, after: lossyPeriods).explain(queue)
+  }
+
+  func hasMissedStatus(_ queue: QueueResult) -> Bool {
+    MissedStatuses(of: queue.description.id, in: events, after: lossyPeriods).explain(queue)
+  }
+
+  func hasSkippedBacklog(_ queue: QueueResult) -> Bool {
+    SkippedBacklogs(of: queue.description.id, in: events).explain(queue)
+  }
+
+  /// A purge accounts for a number of messages, so it can be taken for the cause of rejected ones,
+  /// and those that it did remove then count as lost. The traces tell the two apart.
   func hasRejectedCommits(_ queue: QueueResult, lost: Set<MessageID>) -> Bool {
-    let locations = (try? directory.readTraces(of: plan)).map {
-      LossLocator($0).locate(Array(lost), in: queue.description.name)
+    guard let wholeHistory, !lost.isEmpty else { return false }
+    var rejected = lost
+    if let traces = try? directory.readTraces(of: plan) {
+      let publishers = plan.transactionalPublishers(of: queue.description.id)
+      let committed = (queue.account?.missing ?? []).map(\.message).filter {
+        publishers.contains($0.client)
+      }
+      let missing = Array(lost.union(committed))
+      let locations = LossLocator(traces).locate(missing, in: queue.description.name)
+      rejected = Set(
+        zip(missing, locations).filter { $1 == .neverApplied || $1 == nil && lost.contains($0) }
+          .map(\.0))
     }
-    guard locations?.allSatisfy({ $0 == nil || $0 == .neverApplied }) != false, let wholeHistory
-    else { return false }
     return RejectedCommits(history: wholeHistory, plan: plan).explain(
-      lost, in: queue.description.id)
+      rejected, in: queue.description.id)
   }
 
   func hasMixedSettlements(_ queue: QueueResult) -> Bool {
@@ -80,19 +114,32 @@ extension BugEvidence {
   func failsOnlyDuringDeletes(_ queue: QueueResult) -> Bool {
     let periods = deletes(of: queue.description.id)
     let errors = queue.finding(.noInternalErrors)?.witnesses ?? []
-    func isOfGoneQueue(_ error: Witness) -> Bool {
+    func isOfDelete(_ error: Witness) -> Bool {
       let (node, skew) = (node(of: error.client), Self.clockSkew)
       let near = error.to.earlier(by: skew)...error.to + skew
-      return Self.goneInErrors.contains { error.text.contains($0) }
-        || log.contains { $0.node == node && near.contains($0.at) && reportsGoneQueue($0) }
+      let lines = log.filter { $0.node == node && near.contains($0.at) }
+      if periods.contains(where: { $0.contains(error.to) }) {
+        return Self.goneInErrors.contains { error.text.contains($0) }
+          || lines.contains(where: reportsGoneQueue)
+      }
+      // A connection can report the crash of its channel much later, and logs it again then.
+      return periods.contains { $0.upperBound <= error.to }
+        && lines.contains { $0.line.contains("{shutdown,delete}") }
+        && lines.contains { $0.line.contains("_\(queue.description.name)'") }
     }
     return !periods.isEmpty
       && queue.deciding.filter(queue.violates).allSatisfy {
         [.noInternalErrors, .cleanLogs].contains($0)
       }
-      && errors.allSatisfy { error in
-        periods.contains { $0.contains(error.to) } && isOfGoneQueue(error)
-      }
+      && errors.allSatisfy(isOfDelete)
+  }
+
+  func skipsOnlyDuringDeletes(_ queue: QueueResult) -> Bool {
+    let periods = deletes(of: queue.description.id)
+    return (queue.finding(.confirmProtocol)?.witnesses ?? []).allSatisfy { skipped in
+      skipped.text.contains("never acked or nacked")
+        && periods.contains { $0.contains(skipped.from) }
+    }
   }
 
   func isDownSinceMaintenance(_ queue: QueueResult) -> Bool {

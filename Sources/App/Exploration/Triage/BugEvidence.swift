@@ -53,7 +53,8 @@ final class BugEvidence {
   }
 
   /// Whether one of these queues shows a sign. Without queues, the finding is about the cluster.
-  func shows(_ sign: KnownBug.Sign, in names: [String]) -> Bool {
+  /// The sign has to account only for the violations of guarantees that `concerns` selects.
+  func shows(_ sign: KnownBug.Sign, in names: [String], concerns: (Guarantee) -> Bool) -> Bool {
     switch sign {
     case .logged(let text): return firstLine(with: text) != nil
     case .partitionAtReset:
@@ -73,7 +74,12 @@ final class BugEvidence {
         return !rest.isEmpty
       }
     case .errorsDuringDelete where names.isEmpty: return hasCrashDuringDelete
-    default: return queues.contains { names.contains($0.description.name) && shows(sign, in: $0) }
+    default:
+      return queues.filter { names.contains($0.description.name) }.contains { queue in
+        var part = queue
+        part.findings.removeAll { $0.judgement == .violated && !concerns($0.guarantee) }
+        return shows(sign, in: part)
+      }
     }
   }
 
@@ -150,15 +156,7 @@ final class BugEvidence {
     case .divergentCommands: return trace?.hasDivergentCommands == true
     case .divergenceAtFailure: return trace?.divergesAtFailure == true
     case .outdatedAck: return queue.failedByOutdatedAck
-    case .disputedMessages:
-      guard let trace else { return false }
-      return !lost.contains(where: trace.isSettledLocally)
-        && queue.deciding.filter(queue.violates).allSatisfy { guarantee in
-          // Replicas that differ can delay any message, and deliver it out of order.
-          let isExplained =
-            Self.orders.contains(guarantee) ? trace.outlastsAgreement : trace.disputes
-          return witnesses(of: guarantee).compactMap(\.message).allSatisfy(isExplained)
-        }
+    case .disputedMessages: return trace.map { disputes($0, queue, lost: lost) } == true
     case .ignoredPublishes: return eachStalled { trace?.hasIgnoredPublish(of: $0) == true }
     case .disconnectedConsumer:
       return trace?.hasDisconnection == true
@@ -201,10 +199,25 @@ final class BugEvidence {
     case .blockedSinceRemoval: return isBlockedSinceRemoval(queue)
     case .cancelDuringFailure: return hasInterruptedCancels(queue)
     case .retriedConsumes: return hasRetriedConsumes(queue)
+    case .staleSettlements: return hasStaleSettlements(queue)
+    case .resubscribedDuringFailure: return hasResentSettlements(queue)
+    case .unansweredDuringDelete: return skipsOnlyDuringDeletes(queue)
+    case .missedStatus: return hasMissedStatus(queue)
+    case .skippedBacklog: return hasSkippedBacklog(queue)
     case .reversedBatches: return hasReversedBatches(queue)
     case .downSinceMaintenance: return isDownSinceMaintenance(queue)
-    case .logged, .partitionAtReset, .partitionAfterPause: return shows(sign, in: [])
+    case .logged, .partitionAtReset, .partitionAfterPause: return shows(sign, in: []) { _ in true }
     }
+  }
+
+  private func disputes(_ trace: TraceSigns, _ queue: QueueResult, lost: Set<MessageID>) -> Bool {
+    !lost.contains(where: trace.isSettledLocally)
+      && queue.deciding.filter(queue.violates).allSatisfy { guarantee in
+        // Replicas that differ can delay any message, and deliver it out of order.
+        let isExplained = Self.orders.contains(guarantee) ? trace.outlastsAgreement : trace.disputes
+        let witnesses = queue.finding(guarantee)?.witnesses ?? []
+        return witnesses.compactMap(\.message).allSatisfy(isExplained)
+      }
   }
 
   private func lines(of node: NodeID) -> [LogLine] {

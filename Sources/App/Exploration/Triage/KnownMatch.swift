@@ -19,10 +19,10 @@ struct KnownMatch: Hashable, Sendable {
   let leads: [KnownBug]
 
   /// `holds` says whether the run met a condition at any time, and `explains` whether it has the
-  /// evidence of a bug.
+  /// evidence of a bug. If `isCombined`, each violated guarantee may have a bug of its own.
   init(
-    _ finding: TrialFinding, version: String, holds: (KnownBug.Condition) -> Bool,
-    explains: (KnownBug) -> Bool
+    _ finding: TrialFinding, version: String, isCombined: Bool = false,
+    holds: (KnownBug.Condition) -> Bool, explains: (KnownBug) -> Bool
   ) {
     // A bad return value has no broker frame, so only the reason identifies it.
     let sites = [finding.signature.crashSite, finding.crash?.frame, finding.crash?.reason]
@@ -37,7 +37,7 @@ struct KnownMatch: Hashable, Sendable {
       return fitsType
         && (bug.symptoms + bug.consequences).contains { symptom in
           finding.symptom.guarantee == symptom.rawValue
-            || (finding.isOnlyStall && finding.others.contains(symptom.rawValue))
+            || ((finding.isOnlyStall || isCombined) && finding.others.contains(symptom.rawValue))
         }
     }
     func rank(_ bug: KnownBug) -> Int {
@@ -45,13 +45,16 @@ struct KnownMatch: Hashable, Sendable {
     }
     leads = fitting.sorted { rank($0) > rank($1) }
     bugs = leads.filter(explains)
-    causes = Array(bugs.prefix(1))
+    causes = isCombined ? Self.needed(bugs, for: finding) : Array(bugs.prefix(1))
     // A replica that has diverged can crash in its state machine.
     let crashesByDivergence =
       finding.crash?.frame.hasPrefix("rabbit_fifo") == true
       && bugs.contains { $0.symptoms.contains(.stateMachineSafety) }
     let explained = bugs.flatMap { $0.symptoms + $0.consequences }.map(\.rawValue)
-    let implied = bugs.contains(where: \.canStall) ? Self.stalls : Self.errors
+    // A known crash beside another bug is no evidence about a stall.
+    let hasOwnSigns = isCombined && bugs.contains { $0.crashSite == nil }
+    let canStall = bugs.contains { $0.canStall && !(hasOwnSigns && $0.crashSite != nil) }
+    let implied = canStall ? Self.stalls : Self.errors
     if !sites.isEmpty, !crashesByDivergence, bugs.allSatisfy({ $0.crashSite == nil }) {
       unexplained = "The crash"
     } else if !finding.isOnlySymptomOfCrash, bugs.allSatisfy({ $0.crashSite != nil }),
@@ -67,6 +70,18 @@ struct KnownMatch: Hashable, Sendable {
     {
       unexplained = "The violation of " + Guarantee.noInternalErrors.rawValue
     }
+  }
+
+  /// Whether a bug, if a finding has it, is taken to explain the violations of a guarantee.
+  static func covers(_ bug: KnownBug, _ guarantee: String) -> Bool {
+    (bug.symptoms + bug.consequences).contains { $0.rawValue == guarantee }
+      || bug.canStall && stalls.contains(guarantee) && !errors.contains(guarantee)
+  }
+
+  /// The first bug, and each further one that explains a guarantee which those before it do not.
+  private static func needed(_ bugs: [KnownBug], for finding: TrialFinding) -> [KnownBug] {
+    let first = finding.signatures.compactMap { one in bugs.first { covers($0, one.guarantee) } }
+    return bugs.filter { $0 == bugs.first || first.contains($0) }
   }
 
   /// Whether known bugs explain all of the finding.

@@ -27,7 +27,7 @@ struct Resubscriptions {
     var clients: [SessionID: ClientID] = [:]
     var held: [ClientID: [Receipt]] = [:]
     var carried: [ClientID: [Receipt]] = [:]
-    var cancelled: Set<ClientID> = []
+    var (cancelled, subscribing) = (Set<ClientID>(), Set<ClientID>())
     var subscriptions: [Subscription] = []
     var published: [(message: MessageID, from: Instant, to: Instant)] = []
     func current(_ client: ClientID) -> Int? {
@@ -44,7 +44,9 @@ struct Resubscriptions {
         if let place = current(client) { subscriptions[place].end = timed.at }
       case .invoked(let call) where call.queue == queue:
         calls[call.operation] = (call.action, call.client, timed.at)
-        if case .consume = call.action { carried[call.client] = held[call.client] }
+        guard case .consume = call.action else { continue }
+        carried[call.client] = held[call.client]
+        subscribing.insert(call.client)
       case .completed(let operation, .ok):
         guard let (action, client, since) = calls.removeValue(forKey: operation) else { continue }
         if case .publish(let message) = action { published.append((message, since, timed.at)) }
@@ -52,13 +54,15 @@ struct Resubscriptions {
           cancelled.insert(client)
           if let place = current(client) { subscriptions[place].end = timed.at }
         }
-        if case .consume = action, cancelled.contains(client) {
+        if case .consume = action, subscribing.remove(client) != nil, cancelled.contains(client) {
           subscriptions.append(Subscription(client: client, start: timed.at))
         }
       case .delivered(let delivery) where delivery.queue == queue:
         let receipt = delivery.receipt
         guard let client = clients[receipt.session] else { continue }
         held[client, default: []].append(receipt)
+        // Until the answer, deliveries are those of the former subscription.
+        defer { if subscribing.contains(client) { carried[client, default: []].append(receipt) } }
         guard let place = current(client) else { continue }
         if carried[client, default: []].contains(where: receipt.repeats) {
           repeated.insert(receipt.message)

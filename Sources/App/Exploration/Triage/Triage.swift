@@ -55,15 +55,22 @@ struct Triage {
     return own
   }
 
-  /// A bug matches only if its conditions precede the symptom, and the run shows its signs.
+  /// A bug matches only if its conditions precede the symptom, and the run shows its signs. A
+  /// generated queue can meet several, so there each has to account only for its own symptoms.
   private func match(_ finding: TrialFinding, in queues: [String]) -> KnownMatch {
-    let onset = onset(of: finding, in: queues)
-    return KnownMatch(finding, version: run.identity.systemVersion) {
+    let isCombined = run.hasBehaviours
+    return KnownMatch(finding, version: run.identity.systemVersion, isCombined: isCombined) {
       holds($0, for: queues, crash: finding.crash, by: .never)
     } explains: { bug in
-      bug.conditions.allSatisfy { holds($0, for: queues, crash: finding.crash, by: onset) }
-        && bug.signs.allSatisfy { evidence.shows($0, in: queues) }
-        && allStalls(of: queues).allSatisfy(bug.mayCause)
+      func concerns(_ guarantee: Guarantee) -> Bool {
+        !isCombined || KnownMatch.covers(bug, guarantee.rawValue)
+          || guarantee == .noInternalErrors && bug.crashSite != nil
+          || guarantee == .cleanLogs && finding.crash == nil
+      }
+      let onset = onset(of: finding, in: queues, concerns: concerns)
+      return bug.conditions.allSatisfy { holds($0, for: queues, crash: finding.crash, by: onset) }
+        && bug.signs.allSatisfy { evidence.shows($0, in: queues, concerns: concerns) }
+        && (!concerns(.progress) || allStalls(of: queues).allSatisfy(bug.mayCause))
         && (bug.canBreakQueue || bug.signs.contains(.mixedSettlements)
           || !evidence.hidesLoss(in: queues))
         && !evidence.hasTracedLoss(in: queues)
@@ -73,7 +80,9 @@ struct Triage {
   }
 
   /// By when the first violation had occurred.
-  private func onset(of finding: TrialFinding, in names: [String]) -> Instant {
+  private func onset(of finding: TrialFinding, in names: [String], concerns: (Guarantee) -> Bool)
+    -> Instant
+  {
     guard !finding.isOnlySymptomOfCrash else {
       let first = datedCrashes.first { $0.report.identity == finding.crash?.identity }
       return first.map { $0.at + Self.clockSkew } ?? .never
@@ -82,8 +91,10 @@ struct Triage {
     // time of its entry, which may precede its cause.
     let undated: [Guarantee] = [.stateMachineSafety, .cleanLogs]
     return run.queues.filter { names.contains($0.description.name) }.flatMap { queue in
-      (queue.deciding + [.linearizableFIFO]).filter { !undated.contains($0) && queue.violates($0) }
-        .flatMap { queue.finding($0)?.witnesses ?? [] }
+      (queue.deciding + [.linearizableFIFO]).filter {
+        !undated.contains($0) && concerns($0) && queue.violates($0)
+      }
+      .flatMap { queue.finding($0)?.witnesses ?? [] }
     }.map(\.to).min() ?? .never
   }
 
@@ -233,9 +244,14 @@ struct Triage {
       return queues.contains {
         $0.usage?.behaviours.contains { ["resubscriptions", "cancels"].contains($0.name) } == true
       }
-    case .redeclares: return queues.contains { $0.usage?.redeclareInterval ?? .zero > .zero }
+    case .redeclares:
+      let sources = plan.queues.filter {
+        $0.options.deadLetters.map(queues.map(\.id).contains) == true
+      }
+      return (queues + sources).contains { $0.usage?.redeclareInterval ?? .zero > .zero }
     case .crashReason(let text): return crash?.hasInReason(text) == true
-    case .noCrash: return crash == nil
+    // In a generated queue, a crash needs a bug of its own.
+    case .noCrash: return crash == nil || run.hasBehaviours
     case .stall(let symptoms): return !stalls(of: names).isDisjoint(with: symptoms)
     }
   }

@@ -1,0 +1,172 @@
+import Environment
+import Harness
+import Judging
+import Operations
+import Testing
+
+@testable import Exploration
+
+/// A generated queue can meet several bugs, and is explained only if each violation has one.
+@Suite struct CombinedBugTests {
+  private static let queue = QueueID(0)
+
+  private func match(_ guarantees: [Guarantee], signs: Set<KnownBug.Sign>, isCombined: Bool = true)
+    -> KnownMatch
+  {
+    let signature = FindingSignature(queueType: .quorum, guarantee: guarantees[0].rawValue)
+    var finding = TrialFinding(signature, detail: "")
+    finding.others = guarantees.dropFirst().map(\.rawValue)
+    return KnownMatch(
+      finding, version: "4.2.5", isCombined: isCombined, holds: { _ in true },
+      explains: { !$0.signs.isEmpty && signs.isSuperset(of: $0.signs) })
+  }
+
+  @Test func twoBugsExplainALossAndAReordering() {
+    let both: Set<KnownBug.Sign> = [.rejectedCommits, .reversedBatches]
+    let found = match([.atLeastOnce, .channelOrder], signs: both)
+    #expect(found.isComplete)
+    #expect(Set(found.causes.map(\.scenario)) == ["commit-after-reject", "reversed-deliveries"])
+    #expect(!match([.atLeastOnce, .channelOrder], signs: both, isCombined: false).isComplete)
+    for sign in both { #expect(!match([.atLeastOnce, .channelOrder], signs: [sign]).isComplete) }
+    for third in [Guarantee.progress, .eventualDrain, .noResurrection] {
+      #expect(!match([.atLeastOnce, .channelOrder, third], signs: both).isComplete)
+    }
+  }
+
+  @Test func theCrashOfAChannelExplainsNoStall() {
+    let crashes = KnownBug.labelled.filter { $0.crashSite?.hasPrefix("rabbit_channel:") == true }
+    #expect(!crashes.isEmpty)
+    #expect(!crashes.contains { KnownMatch.covers($0, Guarantee.progress.rawValue) })
+  }
+
+  /// The old queue delivers message 0 at 1 s, and is deleted at 2 s. The new one delivers message 1
+  /// at 5 s, which is acked at 6 s, and message 2 to another session.
+  @Test(
+    arguments: [
+      (true, 5_500, [1]), (true, 4_500, [1]), (true, 3_000, []), (true, 1_500, []),
+      (true, 7_000, []), (false, 5_500, []),
+    ] as [(Bool, Int, [UInt32])])
+  func aStaleSettlementReachesOnlyWhatItsChannelHolds(
+    isDeleted: Bool, settledAt: Int, affected: [UInt32]
+  ) {
+    func delivery(_ number: UInt32, to session: UInt32) -> Event {
+      let receipt = Receipt(
+        session: SessionID(session), tag: UInt64(number) + 1,
+        message: MessageID(client: ClientID(9), sequence: number), redelivered: false)
+      return .delivered(Delivery(queue: Self.queue, receipt: receipt))
+    }
+    func ack(_ tag: UInt64) -> Event {
+      .settled(Settlement(session: SessionID(0), tag: tag, multiple: false, kind: .ack))
+    }
+    let consumers = [0, 1].flatMap { (number: UInt32) -> [(Int, Event)] in
+      let client = ClientID(number)
+      let opening = SessionOpening(session: SessionID(number), client: client, node: NodeID(1))
+      let call = Invocation(
+        operation: OperationID(number), client: client, queue: Self.queue,
+        action: .consume(prefetch: 1))
+      return [(0, .sessionOpened(opening)), (1, .invoked(call))]
+    }
+    let action: OperatorAction = isDeleted ? .delete : .purge
+    let steps: [(Int, Event)] = [
+      (1_000, delivery(0, to: 0)), (5_000, delivery(1, to: 0)), (5_001, delivery(2, to: 1)),
+      (2_000, .broker(BrokerEvent(action, number: 0, stage: .ok, on: NodeID(1), of: Self.queue))),
+      (settledAt, ack(1)), (6_000, ack(2)),
+    ]
+    let events = (consumers + steps).sorted { $0.0 < $1.0 }.map {
+      TimedEvent(at: .zero + .milliseconds($0.0), $0.1)
+    }
+    #expect(StaleSettlements(of: Self.queue, in: events).messages.map(\.sequence) == affected)
+  }
+
+  /// A node is killed at 10 s. Publisher 0 is confirmed from `since` on, and publisher 1 always
+  /// gets the same answer.
+  @Test(arguments: [(5, false, true), (25, false, false), (5, true, false)])
+  func aMissedStatusNeedsAFailureAndAnotherAnswerForOthers(
+    since: Int, areOthersConfirmed: Bool, isMissed: Bool
+  ) throws {
+    let steps = "[{at: 10s, fault: kill, target: n1}, {after: 1s, fault: start, target: n1}]"
+    let run = try EditedRun(.quorum, "tail: 10s\nsteps: " + steps)
+    let effects = try #require(try run.result().run.timeline.effects)
+    var events: [TimedEvent] = []
+    for second in UInt32(1)...30 {
+      for (client, isConfirmed) in [(UInt32(0), second >= since), (1, areOthersConfirmed)] {
+        let call = Invocation(
+          operation: OperationID(2 * second + client), client: ClientID(client), queue: Self.queue,
+          action: .publish(MessageID(client: ClientID(client), sequence: second)))
+        let outcome: Outcome = isConfirmed ? .ok(.confirmed) : .info(.nacked)
+        events += [Event.invoked(call), .completed(call.operation, outcome)].map {
+          TimedEvent(at: run.time(Int(second)), $0)
+        }
+      }
+    }
+    let missed = MissedStatuses(of: Self.queue, in: events, after: effects).messages
+    #expect(missed.contains(MessageID(client: ClientID(0), sequence: 30)) == isMissed)
+  }
+
+  /// Session 0 receives message 0, and session 1 the others in the given order.
+  @Test(
+    arguments: [
+      (true, [3, 1, 2, 4], [1, 2, 3]), (false, [3, 1, 2, 4], []), (true, [1, 3, 2, 4], []),
+    ] as [(Bool, [UInt32], [UInt32])])
+  func onlyTheFirstDeliveryAfterACancelSkipsABacklog(
+    cancels: Bool, order: [UInt32], skipped: [UInt32]
+  ) {
+    func message(_ number: UInt32) -> MessageID { MessageID(client: ClientID(9), sequence: number) }
+    func call(_ number: UInt32, _ action: Action) -> Event {
+      .invoked(
+        Invocation(
+          operation: OperationID(number), client: ClientID(9), queue: Self.queue, action: action))
+    }
+    func delivery(_ number: UInt32) -> Event {
+      let receipt = Receipt(
+        session: SessionID(min(number, 1)), tag: 1, message: message(number), redelivered: false)
+      return .delivered(Delivery(queue: Self.queue, receipt: receipt))
+    }
+    let publishes = (UInt32(0)...4).map { call($0, .publish(message($0))) }
+    let steps =
+      publishes + [delivery(0)] + (cancels ? [call(5, .cancel)] : []) + order.map(delivery)
+    let events = steps.enumerated().map { TimedEvent(at: .zero + .seconds($0), $1) }
+    #expect(SkippedBacklogs(of: Self.queue, in: events).messages == Set(skipped.map(message)))
+  }
+
+  /// A node is killed at 10 s. The consumer receives message 0 with the answer, and 1 much later.
+  @Test(arguments: [(9, true, [0]), (9, false, []), (1, true, [])] as [(Int, Bool, [UInt32])])
+  func aResentSettlementNeedsAResubscriptionDuringAFailure(
+    start: Int, cancels: Bool, exposed: [UInt32]
+  ) throws {
+    let steps = "[{at: 10s, fault: kill, target: n1}, {after: 1s, fault: start, target: n1}]"
+    let run = try EditedRun(.quorum, "tail: 10s\nsteps: " + steps)
+    let effects = try #require(try run.result().run.timeline.effects)
+    let (client, session) = (ClientID(0), SessionID(0))
+    let calls = [cancels ? Action.cancel : .get, .consume(prefetch: 1)].enumerated().map {
+      Event.invoked(
+        Invocation(
+          operation: OperationID(UInt32($0)), client: client, queue: Self.queue, action: $1))
+    }
+    func delivery(_ number: UInt32) -> Event {
+      let receipt = Receipt(
+        session: session, tag: 1, message: MessageID(client: ClientID(9), sequence: number),
+        redelivered: false)
+      return .delivered(Delivery(queue: Self.queue, receipt: receipt))
+    }
+    let events: [(Int, Event)] = [
+      (0, .sessionOpened(SessionOpening(session: session, client: client, node: NodeID(3)))),
+      (start, calls[0]), (start, calls[1]), (start + 2, .completed(OperationID(1), .ok(.accepted))),
+      (start + 2, delivery(0)), (start + 5, delivery(1)),
+    ]
+    let timed = events.map { TimedEvent(at: run.time($0), $1) }
+    let found = ResentSettlements(of: Self.queue, in: timed, under: effects)
+    #expect(found.messages.map(\.sequence) == exposed)
+  }
+
+  @Test func aStaleSettlementExplainsNoOtherLoss() throws {
+    var run = try EditedRun(
+      .quorum,
+      "workload: {name: combined, set: {redeclares: 8s, hold: 300ms}}\ntail: 20s\nsteps: []")
+    let settlements = StaleSettlements(of: Self.queue, in: run.history.events)
+    try #require(run.lose(at: 19) > 0)
+    let queue = try run.result().run.queues[0]
+    try #require(queue.violates(.atLeastOnce))
+    #expect(!settlements.explain(queue))
+  }
+}
