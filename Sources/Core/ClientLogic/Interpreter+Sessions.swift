@@ -40,7 +40,9 @@ extension Interpreter {
       // A cancel that is not sent tells the checkers that it no longer expects deliveries.
       let operation = invoke(.cancel, by: index, at: now, into: &actions)
       record(.completed(operation, .fail(.notWritten)), at: now, into: &actions)
-    case .consumerCancelled where clients[index].closesChannelWhenCancelled:
+    // During a pipelined resubscription, it is unknown which subscription the broker has cancelled.
+    case .consumerCancelled
+    where clients[index].closesChannelWhenCancelled || clients[index].pipelinedCancel != nil:
       clients[index].consumer = .closing
       actions.append(.submit(client, .closeChannel))
     case .consumerCancelled:

@@ -10,6 +10,7 @@ import Testing
   private struct Bench {
     var interpreter: Interpreter
     var commands: [SessionCommand] = []
+    var completed: [OperationID] = []
 
     init(_ lifecycle: ConsumerLifecycle) {
       var plan = ClientPlan(
@@ -25,6 +26,9 @@ import Testing
       var actions: [Interpreter.Action] = []
       interpreter.receive(input, at: Instant.zero + .seconds(seconds), into: &actions)
       for case .submit(_, let command) in actions { commands.append(command) }
+      for case .record(let timed) in actions {
+        if case .completed(let operation, _) = timed.event { completed.append(operation) }
+      }
     }
 
     mutating func accept(_ operation: UInt32, at seconds: Int) {
@@ -49,6 +53,20 @@ import Testing
       .subscribe(OperationID(2), Subscription(queue: "q", tag: tag, prefetch: nil)),
     ]
     #expect(bench.commands == expected)
+  }
+
+  @Test func aCancelByTheBrokerDuringAPipelinedResubscriptionClosesTheChannel() {
+    var churn = Self.churn
+    churn.pipelined = 1_000
+    var bench = Bench(ConsumerLifecycle(churn: churn))
+    bench.accept(0, at: 0)
+    bench.receive(.tick, at: 1)
+    bench.receive(.session(ClientID(0), .consumerCancelled(incarnation: 1)), at: 2)
+    bench.receive(.tick, at: 4)
+    for operation in [UInt32(1), 2] { bench.accept(operation, at: 5) }
+    bench.receive(.tick, at: 8)
+    #expect(bench.commands.count == 3 && bench.commands.last == .closeChannel)
+    #expect(bench.completed == [0, 1, 2].map { OperationID($0) })
   }
 
   @Test func aLateConsumerSubscribesWhenTheLoadEnds() {
