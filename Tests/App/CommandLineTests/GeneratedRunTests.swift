@@ -48,6 +48,10 @@ import Testing
     ] {
       #expect(unwrapped(report).contains(Self.words) && !report.contains("behaviour-cancels"))
     }
+    for name in ["report.md", "report.html"] {
+      let opening = try text(of: "runs/latest/" + name).split(separator: "Reproduce")[0]
+      #expect(opening.contains("failed queue") && opening.contains(Self.words))
+    }
     #expect(try await stoat("verify runs/latest").succeeded)
   }
 
@@ -63,6 +67,17 @@ import Testing
       let found = RunFindings(result, for: .test(isExpectationExplicit: false))
       #expect((found.inconclusive == nil) == isConclusive)
     }
+  }
+
+  @Test func aValidRunListsNoFailedQueue() async throws {
+    try #require(try await stoat(Self.compare).succeeded)
+    #expect(try !text(of: "runs/latest/report.html").contains("failed queue"))
+  }
+
+  @Test func theRulesOfAHuntHold() async throws {
+    let tests = Command("/usr/bin/python3", [ProjectFiles.root + "/Tests/Mutants/test_evidence.py"])
+    let result = try await LocalHost().run(tests, timeout: .seconds(60))
+    #expect(result.succeeded, "\(result.errors)")
   }
 
   @Test func previewsAndHelpNameTheBehaviours() async throws {

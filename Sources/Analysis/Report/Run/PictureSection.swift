@@ -4,7 +4,8 @@ import Judging
 import Operations
 
 /// The outcomes of all publishes, and a picture of each queue. Only the first queue of each type
-/// that lost messages or broke a guarantee is unfolded.
+/// that lost messages or broke a guarantee is unfolded. A generated queue must have broken one,
+/// since its behaviours may remove messages.
 struct PictureSection {
   /// More folded pictures than this are folded together.
   private static let mostListed = 4
@@ -17,12 +18,15 @@ struct PictureSection {
     var fates = bar.markup + FateBar(run: run, layout: .narrow).markup
     if !bar.caption.isEmpty { fates += .tag("p", ["class": "bar-caption"], Markup(bar.caption)) }
     let queues = run.queues.compactMap { QueuePicture(of: $0, in: run, traces) }
-    let lossy = queues.filter { !$0.missing.isEmpty }
+    let telling = queues.map { run.hasBehaviours ? $0.isInvalid : $0.isTelling }
+    let order =
+      queues.indices.filter { telling[$0] && !queues[$0].missing.isEmpty } + queues.indices
     var shownKinds: [QueueKind] = []
     var shown = Markup()
     var folded: [Block] = []
-    for picture in lossy + queues.filter(\.missing.isEmpty) {
-      if picture.isTelling, !shownKinds.contains(picture.queue.kind) {
+    for place in order.uniqued() {
+      let picture = queues[place]
+      if telling[place], !shownKinds.contains(picture.queue.kind) {
         shownKinds.append(picture.queue.kind)
         shown += .tag("p", ["class": "picture-title"], Markup(picture.title))
         shown += content(of: picture).markup()
@@ -95,5 +99,7 @@ struct PictureSection {
 
 extension QueuePicture {
   /// Whether it shows what people came for: a required guarantee that was broken, or a loss.
-  var isTelling: Bool { queue.hasVerdict && queue.verdict == .invalid || !missing.isEmpty }
+  var isTelling: Bool { isInvalid || !missing.isEmpty }
+
+  var isInvalid: Bool { queue.hasVerdict && queue.verdict == .invalid }
 }

@@ -138,7 +138,7 @@ package struct RunReport {
         [.banner("\(verdict.symbol) \(bannerTitle)", verdict.tone, answer)],
         otherwise: [.banner("Verdict: \(verdict.rawValue)", verdict.tone, answer)]),
       .section("The application", ApplicationSection(run)?.blocks ?? []),
-      overview(summary), .overload(of: [run]),
+      FailedQueues(run: run).table, overview(summary), .overload(of: [run]),
       .note(.text(run.applicationKind == nil ? summary.notTested ?? "" : "")),
       .page(
         details,
