@@ -15,7 +15,10 @@ struct BehaviourStory {
   var story: Story
   private var actions = 0
 
-  init(_ settings: [WorkloadSettings.Entry], kind: QueueKind = .quorum, version: String = "4.2.5") {
+  init(
+    _ settings: [WorkloadSettings.Entry], kind: QueueKind = .quorum, system: String = "rabbitmq",
+    version: String = "4.2.5"
+  ) {
     var options = PlanOptions()
     options.kinds = [kind]
     options.use(CombinedWorkload.self)
@@ -33,7 +36,7 @@ struct BehaviourStory {
     }
     story = Story(
       header: HistoryHeader(
-        name: plan.name, seed: 1, system: "rabbitmq \(version)", originUnixNanoseconds: 0,
+        name: plan.name, seed: 1, system: "\(system) \(version)", originUnixNanoseconds: 0,
         nodes: plan.nodes, queues: plan.queueDescriptions, clients: clients))
     for node in plan.nodes { poll(node) }
   }

@@ -104,6 +104,23 @@ import Workloads
     #expect(try run.violations() == (isViolated ? [.queueLimits] : []))
   }
 
+  /// A new channel of the embedded broker learns the queue's state from its first routed publish.
+  @Test(arguments: [1, 2]) func aReturnExcusesOnlyTheNextConfirmOfANewChannel(confirms: Int) throws
+  {
+    var run = BehaviourStory([.init("reject-publish", 3)], system: "simulated", version: "1")
+    var messages = (0..<4).map { _ in run.publish() }
+    run.story.wait(.seconds(2))
+    let unroutable = run.story.begin(1, session: 1)
+    run.story.add(.returned(SessionID(1), unroutable))
+    run.story.end(unroutable, .fail(.returned))
+    for _ in 0..<confirms { messages.append(run.story.publish(1)) }
+    for message in messages {
+      run.story.get(message)
+      run.story.settle(message)
+    }
+    #expect(try run.violations().contains(.queueLimits) == (confirms > 1))
+  }
+
   @Test(arguments: [Outcome.info(.nacked), .info(.closedInOrder)], [false, true])
   func aRejectionWithoutANackNeedsAFullQueue(outcome: Outcome, isFull: Bool) throws {
     var run = BehaviourStory([.init("reject-publish", 3), Self.ttl])

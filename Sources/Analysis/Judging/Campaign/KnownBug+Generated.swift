@@ -190,7 +190,7 @@ extension KnownBug {
       let resent = KnownBug(
         scenario: "resent-settlement",
         title: "A settlement that a channel sends again to a new leader can \(effect) a message",
-        links: [], versions: "seen on 4.2.5 and 4.3.6", isCauseConfirmed: false,
+        links: [], versions: "seen on 4.2.5 and 4.3.6", since: [4], isCauseConfirmed: false,
         cause: "A new consumer with the same tag numbers its deliveries from 0 again.",
         symptoms: symptoms, conditions: [.nodeFailure, .resubscriptions],
         signs: [.resubscribedDuringFailure])

@@ -13,28 +13,20 @@ struct BlockedPublishers {
   private(set) var messages: Set<MessageID> = []
 
   init(of queue: QueueID, in events: [TimedEvent]) {
-    var calls: [OperationID: MessageID] = [:]
+    let removals = events.compactMap { timed -> Instant? in
+      guard case .broker(let seen) = timed.event, seen.queue == queue,
+        case .churn(let operation)? = seen.evidence, operation.byOperator?.action == .removePolicy
+      else { return nil }
+      return timed.at
+    }
     var nackedSince: [ClientID: Instant] = [:]
-    var removedAt: Instant?
-    for timed in events {
-      switch timed.event {
-      case .invoked(let call) where call.queue == queue:
-        if case .publish(let message) = call.action { calls[call.operation] = message }
-      case .completed(let operation, let outcome):
-        guard let message = calls.removeValue(forKey: operation) else { continue }
-        if outcome.isConfirmed { nackedSince[message.client] = nil }
-        guard outcome == .info(.nacked) else { continue }
-        let since = nackedSince[message.client] ?? timed.at
-        nackedSince[message.client] = since
-        if let removedAt, since <= removedAt + Self.lag { messages.insert(message) }
-      case .broker(let seen) where seen.queue == queue:
-        if case .churn(let operation)? = seen.evidence,
-          operation.byOperator?.action == .removePolicy
-        {
-          removedAt = timed.at
-        }
-      default: break
-      }
+    for answer in PublishAnswer.all(of: queue, in: events) {
+      let client = answer.message.client
+      nackedSince[client] = answer.isConfirm ? nil : nackedSince[client] ?? answer.at
+      guard let since = nackedSince[client],
+        let removedAt = removals.last(where: { $0 <= answer.at }), since <= removedAt + Self.lag
+      else { continue }
+      messages.insert(answer.message)
     }
   }
 

@@ -7,14 +7,6 @@ import RunFiles
 
 /// The signs of the bugs that need the behaviours of generated workloads.
 extension BugEvidence {
-  /// How a channel reports, to its client or in a crash, that a quorum queue's members are gone.
-  private static let goneInErrors = ["failed consuming from quorum", "Cannot get a message from"]
-  private static let goneInCrashes = [
-    "{register_enqueuer,", "{rabbit_quorum_queue,consume,", "{case_clause,{error,noproc}}",
-    "{case_clause,{error,shutdown}}", "{case_clause,{error,{shutdown,delete}}}",
-  ]
-  private static let clockSkew = Duration.seconds(2)
-
   private var events: [TimedEvent] { wholeHistory?.events ?? [] }
 
   func failsOnlyAtResubscriptions(_ queue: QueueResult) -> Bool {
@@ -66,24 +58,15 @@ extension BugEvidence {
     SkippedBacklogs(of: queue.description.id, in: events).explain(queue)
   }
 
-  /// A purge accounts for a number of messages, so it can be taken for the cause of rejected ones,
-  /// and those that it did remove then count as lost. The traces tell the two apart.
   func hasRejectedCommits(_ queue: QueueResult, lost: Set<MessageID>) -> Bool {
     guard let wholeHistory, !lost.isEmpty else { return false }
-    var rejected = lost
-    if let traces = try? directory.readTraces(of: plan) {
-      let publishers = plan.transactionalPublishers(of: queue.description.id)
-      let committed = (queue.account?.missing ?? []).map(\.message).filter {
-        publishers.contains($0.client)
+    let commits = RejectedCommits(history: wholeHistory, plan: plan)
+    let traced = (try? directory.readTraces(of: plan)).map { traces in
+      commits.rejected(in: queue, lost: lost) {
+        LossLocator(traces).locate($0, in: queue.description.name)
       }
-      let missing = Array(lost.union(committed))
-      let locations = LossLocator(traces).locate(missing, in: queue.description.name)
-      rejected = Set(
-        zip(missing, locations).filter { $1 == .neverApplied || $1 == nil && lost.contains($0) }
-          .map(\.0))
     }
-    return RejectedCommits(history: wholeHistory, plan: plan).explain(
-      rejected, in: queue.description.id)
+    return commits.explain(traced ?? lost, in: queue.description.id)
   }
 
   func hasMixedSettlements(_ queue: QueueResult) -> Bool {
@@ -95,51 +78,28 @@ extension BugEvidence {
       .explain(queue, plan: plan)
   }
 
-  private func deletes(of queue: QueueID) -> [ClosedRange<Instant>] {
-    OperatorOutages.deletes(of: queue, in: events)
+  private func deleteErrors(of queues: [QueueID]) -> DeleteErrors {
+    DeleteErrors(periods: queues.flatMap { OperatorOutages.deletes(of: $0, in: events) }, log: log)
   }
 
-  private func reportsGoneQueue(_ entry: LogLine) -> Bool {
-    Self.goneInCrashes.contains { entry.line.contains($0) }
-  }
-
-  /// For a crash that names no queue.
   var hasCrashDuringDelete: Bool {
-    let periods = plan.queues.filter { $0.kind == .quorum }.flatMap { deletes(of: $0.id) }
-    return log.contains { entry in
-      periods.contains { $0.contains(entry.at) } && reportsGoneQueue(entry)
-    }
+    deleteErrors(of: plan.queues.filter { $0.kind == .quorum }.map(\.id)).hasCrash
   }
 
   func failsOnlyDuringDeletes(_ queue: QueueResult) -> Bool {
-    let periods = deletes(of: queue.description.id)
-    let errors = queue.finding(.noInternalErrors)?.witnesses ?? []
-    func isOfDelete(_ error: Witness) -> Bool {
-      let (node, skew) = (node(of: error.client), Self.clockSkew)
-      let near = error.to.earlier(by: skew)...error.to + skew
-      let lines = log.filter { $0.node == node && near.contains($0.at) }
-      if periods.contains(where: { $0.contains(error.to) }) {
-        return Self.goneInErrors.contains { error.text.contains($0) }
-          || lines.contains(where: reportsGoneQueue)
-      }
-      // A connection can report the crash of its channel much later, and logs it again then.
-      return periods.contains { $0.upperBound <= error.to }
-        && lines.contains { $0.line.contains("{shutdown,delete}") }
-        && lines.contains { $0.line.contains("_\(queue.description.name)'") }
-    }
-    return !periods.isEmpty
+    let deletes = deleteErrors(of: [queue.description.id])
+    return !deletes.periods.isEmpty
       && queue.deciding.filter(queue.violates).allSatisfy {
         [.noInternalErrors, .cleanLogs].contains($0)
       }
-      && errors.allSatisfy(isOfDelete)
+      && (queue.finding(.noInternalErrors)?.witnesses ?? []).allSatisfy {
+        deletes.explain($0, on: node(of: $0.client), of: queue.description.name)
+      }
   }
 
   func skipsOnlyDuringDeletes(_ queue: QueueResult) -> Bool {
-    let periods = deletes(of: queue.description.id)
-    return (queue.finding(.confirmProtocol)?.witnesses ?? []).allSatisfy { skipped in
-      skipped.text.contains("never acked or nacked")
-        && periods.contains { $0.contains(skipped.from) }
-    }
+    let deletes = deleteErrors(of: [queue.description.id])
+    return (queue.finding(.confirmProtocol)?.witnesses ?? []).allSatisfy(deletes.explain(skipped:))
   }
 
   func isDownSinceMaintenance(_ queue: QueueResult) -> Bool {

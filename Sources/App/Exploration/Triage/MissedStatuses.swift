@@ -6,12 +6,6 @@ import Operations
 /// The sign of `lost-queue-status`: since a failure or a busy link, one channel has got only
 /// confirms while others got nacks, or the reverse.
 struct MissedStatuses {
-  private struct Answer {
-    let message: MessageID
-    let isConfirm: Bool
-    let at: Instant
-  }
-
   /// Answers within this time of each other show the same state of the queue.
   private static let simultaneity = Duration.seconds(2)
 
@@ -21,21 +15,8 @@ struct MissedStatuses {
   private var blocked: Set<ClientID> = []
 
   init(of queue: QueueID, in events: [TimedEvent], after failures: FaultEffects) {
-    var calls: [OperationID: MessageID] = [:]
-    var answers: [Answer] = []
-    for timed in events {
-      switch timed.event {
-      case .invoked(let call) where call.queue == queue:
-        if case .publish(let message) = call.action { calls[call.operation] = message }
-      case .completed(let operation, let outcome):
-        guard let message = calls.removeValue(forKey: operation),
-          outcome.isConfirmed || outcome == .info(.nacked)
-        else { continue }
-        answers.append(Answer(message: message, isConfirm: outcome.isConfirmed, at: timed.at))
-      default: break
-      }
-    }
-    var series: [ClientID: Answer] = [:]
+    let answers = PublishAnswer.all(of: queue, in: events)
+    var series: [ClientID: PublishAnswer] = [:]
     var nearby = answers[...]
     for answer in answers {
       let client = answer.message.client

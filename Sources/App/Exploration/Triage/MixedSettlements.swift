@@ -32,12 +32,9 @@ struct MixedSettlements {
         clients[opening.session] = opening.client
       case .sessionLost(let session, _): closes[session] = timed.at
       case .settled(let settlement):
-        func covers(_ delivery: (tag: UInt64, at: Instant)) -> Bool {
-          delivery.tag == settlement.tag
-            || settlement.multiple && (settlement.tag == 0 || delivery.tag < settlement.tag)
-        }
-        let times = held[settlement.session, default: []].filter(covers).map(\.at)
-        held[settlement.session]?.removeAll(where: covers)
+        let times = held[settlement.session, default: []].filter { settlement.covers($0.tag) }
+          .map(\.at)
+        held[settlement.session]?.removeAll { settlement.covers($0.tag) }
         guard times.count > 1, let first = times.first, let last = times.last,
           promotions.contains(where: { first <= $0 + Self.slack && $0 <= last + Self.slack })
         else { continue }

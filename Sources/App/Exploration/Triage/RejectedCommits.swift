@@ -1,3 +1,4 @@
+import Checkers
 import Environment
 import Harness
 import Judging
@@ -23,6 +24,21 @@ struct RejectedCommits {
     else { return false }
     return result.finding(.queueLimits) != nil
       && !Self.guarantees.contains { result.violates($0) && isChecked($0, in: result) }
+  }
+
+  /// A purge accounts for a number of messages, so it can be taken for the cause of rejected ones,
+  /// and those that it did remove then count as lost. The traces tell the two apart.
+  func rejected(
+    in queue: QueueResult, lost: Set<MessageID>, locate: ([MessageID]) -> [LossLocator.Location?]
+  ) -> Set<MessageID> {
+    let publishers = plan.transactionalPublishers(of: queue.description.id)
+    let committed = (queue.account?.missing ?? []).map(\.message).filter {
+      publishers.contains($0.client)
+    }
+    let missing = Array(lost.union(committed))
+    return Set(
+      zip(missing, locate(missing)).filter { $1 == .neverApplied || $1 == nil && lost.contains($0) }
+        .map(\.0))
   }
 
   private func isChecked(_ guarantee: Guarantee, in queue: QueueResult) -> Bool {
@@ -76,16 +92,5 @@ extension TestPlan {
         && $0.style?.mode == .transactional
     }
     return Set(own.map(\.description.id))
-  }
-}
-
-extension Event {
-  /// Of a delivery, or of a get that returned a message.
-  var anyReceipt: Receipt? {
-    switch self {
-    case .delivered(let delivery): delivery.receipt
-    case .completed(_, .ok(.message(let receipt))): receipt
-    default: nil
-    }
   }
 }

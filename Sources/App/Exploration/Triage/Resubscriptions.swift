@@ -71,9 +71,7 @@ struct Resubscriptions {
         }
       case .settled(let settled):
         guard let client = clients[settled.session] else { continue }
-        held[client]?.removeAll {
-          $0.tag == settled.tag || settled.multiple && $0.tag < settled.tag
-        }
+        held[client]?.removeAll { settled.covers($0.tag) }
       default: break
       }
     }

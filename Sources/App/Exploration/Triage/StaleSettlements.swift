@@ -6,12 +6,6 @@ import Operations
 /// The sign of `settle-after-redeclare`: a channel settled a delivery of a deleted queue after it
 /// had turned to the new one, which applies that to its own delivery with the same number.
 struct StaleSettlements {
-  private struct Held {
-    let receipt: Receipt
-    let at: Instant
-    var settledAt = Instant.never
-  }
-
   /// The time in which the queue receives a settlement, or the client a delivery.
   private static let transit = Duration.seconds(1)
 
@@ -21,10 +15,10 @@ struct StaleSettlements {
   init(of queue: QueueID, in events: [TimedEvent]) {
     var clients: Set<ClientID> = []
     var owners: [SessionID: ClientID] = [:]
-    var deliveries: [SessionID: [Held]] = [:]
+    var held: [SessionID: [(receipt: Receipt, at: Instant)]] = [:]
     // When the latest delete was answered.
     var deletedAt = Instant.always
-    var stale: [(session: SessionID, at: Instant, since: Instant)] = []
+    var staleAt: [SessionID: Instant] = [:]
     for timed in events {
       switch timed.event {
       case .sessionOpened(let opening): owners[opening.session] = opening.client
@@ -35,36 +29,22 @@ struct StaleSettlements {
         else { continue }
         deletedAt = timed.at
       case .settled(let settlement):
-        let session = settlement.session
-        let oldest = Self.settle(&deliveries[session, default: []], settlement, at: timed.at)
-        if let oldest, oldest < deletedAt { stale.append((session, timed.at, deletedAt)) }
+        let own = held[settlement.session, default: []]
+        if own.contains(where: { $0.at < deletedAt && settlement.covers($0.receipt.tag) }) {
+          staleAt[settlement.session] = timed.at
+          messages.formUnion(own.filter { deletedAt <= $0.at }.map(\.receipt.message))
+        }
+        held[settlement.session] = own.filter { !settlement.covers($0.receipt.tag) }
       default:
         guard let receipt = timed.event.anyReceipt,
           owners[receipt.session].map(clients.contains) == true
         else { continue }
-        deliveries[receipt.session, default: []].append(Held(receipt: receipt, at: timed.at))
+        held[receipt.session, default: []].append((receipt, timed.at))
+        if let stale = staleAt[receipt.session], timed.at <= stale + Self.transit {
+          messages.insert(receipt.message)
+        }
       }
     }
-    for (session, at, since) in stale {
-      for held in deliveries[session, default: []]
-      where since <= held.at && held.at <= at + Self.transit && at <= held.settledAt {
-        messages.insert(held.receipt.message)
-      }
-    }
-  }
-
-  /// Returns when the oldest delivery that the settlement covers was received.
-  private static func settle(_ held: inout [Held], _ settlement: Settlement, at: Instant)
-    -> Instant?
-  {
-    let covered = held.indices.filter {
-      let tag = held[$0].receipt.tag
-      return held[$0].settledAt == .never
-        && (tag == settlement.tag
-          || settlement.multiple && (settlement.tag == 0 || tag < settlement.tag))
-    }
-    for place in covered { held[place].settledAt = at }
-    return covered.first.map { held[$0].at }
   }
 
   /// Whether every violation of a queue is about one of these messages.

@@ -1,3 +1,4 @@
+import Checkers
 import Environment
 import Harness
 import Judging
@@ -78,6 +79,29 @@ import Testing
     #expect(try !areRejectedCommits(run))
   }
 
+  /// Another message is missing beside the rejected commit, and the traces say where it went.
+  @Test(
+    arguments: [
+      (.removed(index: 1, by: [], command: "purge"), true), (.neverApplied, false), (nil, false),
+    ]
+      as [(LossLocator.Location?, Bool)])
+  func onlyATracedRemovalIsLeftOutOfTheRejectedCommits(
+    location: LossLocator.Location?, isExplained: Bool
+  ) throws {
+    var run = try run(
+      .quorum, "transactional-publishers: 3, reject-publish: 3, hold: 2s, prefetch: 1")
+    for isTransactional in [true, false] { try loseOne(of: &run, isTransactional: isTransactional) }
+    let queue = try judge(run)
+    let lost = Set(queue.finding(.atLeastOnce)?.witnesses.compactMap(\.message) ?? [])
+    let publishers = run.plan.transactionalPublishers(of: Self.queue)
+    let rejected = RejectedCommits(history: run.history, plan: run.plan)
+      .rejected(in: queue, lost: lost) { missing in
+        missing.map { publishers.contains($0.client) ? .neverApplied : location }
+      }
+    #expect(
+      lost.count == 2 && rejected.allSatisfy { publishers.contains($0.client) } == isExplained)
+  }
+
   enum Leftover: CaseIterable {
     case staleTags, noPromotion, tooMany, readyMessage, withLoss
   }
@@ -102,9 +126,9 @@ import Testing
   }
 
   /// A consumer receives message 0, and subscribes again at 20 ms. Message 1 follows at 100 ms.
-  private func resubscription(holds: Bool, then next: Receipt, at milliseconds: Int)
-    -> Resubscriptions
-  {
+  private func resubscription(
+    holds: Bool, inFlight: Receipt? = nil, then next: Receipt, at milliseconds: Int
+  ) -> Resubscriptions {
     let (client, session) = (ClientID(0), SessionID(0))
     func call(_ number: UInt32, _ action: Action, _ answer: Answer) -> [Event] {
       let operation = OperationID(number)
@@ -112,11 +136,15 @@ import Testing
       return [.invoked(call), .completed(operation, .ok(answer))]
     }
     let ack = Settlement(session: session, tag: 1, multiple: false, kind: .ack)
+    var consume = call(1, .consume(prefetch: 1), .accepted)
+    if let inFlight {
+      consume.insert(.delivered(Delivery(queue: Self.queue, receipt: inFlight)), at: 1)
+    }
     let steps: [(Int, [Event])] = [
       (0, [.sessionOpened(SessionOpening(session: session, client: client, node: NodeID(1)))]),
       (1, [.delivered(Delivery(queue: Self.queue, receipt: receipt(0, tag: 1)))]),
       (2, holds ? [] : [.settled(ack)]), (10, call(0, .cancel, .accepted)),
-      (20, call(1, .consume(prefetch: 1), .accepted)),
+      (20, consume),
       (milliseconds, [.delivered(Delivery(queue: Self.queue, receipt: next))]),
       (100, call(2, .publish(receipt(1).message), .confirmed)),
     ]
@@ -135,6 +163,13 @@ import Testing
   @Test(arguments: [true, false]) func aResubscriptionRepeatsOnlyWhatItsChannelHeld(holds: Bool) {
     let found = resubscription(holds: holds, then: receipt(0), at: 90)
     #expect(found.repeated == (holds ? [receipt(0).message] : []))
+  }
+
+  @Test(arguments: [(5, true), (6, false)] as [(UInt32, Bool)])
+  func aResubscriptionRepeatsWhatArrivedBeforeItsAnswer(number: UInt32, isRepeated: Bool) {
+    let found = resubscription(
+      holds: false, inFlight: receipt(5), then: receipt(number, tag: 3), at: 90)
+    #expect(found.repeated == (isRepeated ? [receipt(5).message] : []))
   }
 
   @Test(arguments: [(20, true), (90, false)])

@@ -33,6 +33,23 @@ import Testing
     }
   }
 
+  @Test(arguments: [false, true]) func aCrashBesideAKnownBugNeedsItsOwn(hasCrash: Bool) {
+    let detail = """
+      crash-report: 10:00:01.5 crasher: initial call: a:init/1 exception exit: \
+      {badarg, [{rabbit_fifo,apply,3, [{file,"a"}]}]}
+      """
+    let signature = FindingSignature(queueType: .quorum, guarantee: "channel-order")
+    var finding = TrialFinding(signature, detail: "")
+    if hasCrash {
+      finding.crash = CrashReport(
+        BrokerEvent(kind: .logged, node: NodeID(1), detail: detail), queues: [])
+    }
+    let found = KnownMatch(
+      finding, version: "4.2.5", isCombined: true, holds: { _ in true },
+      explains: { $0.signs == [.resubscribedWithDeliveries] })
+    #expect(found.isComplete == !hasCrash)
+  }
+
   @Test func theCrashOfAChannelExplainsNoStall() {
     let crashes = KnownBug.labelled.filter { $0.crashSite?.hasPrefix("rabbit_channel:") == true }
     #expect(!crashes.isEmpty)

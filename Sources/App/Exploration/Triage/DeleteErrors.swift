@@ -1,0 +1,50 @@
+import Environment
+import Harness
+import Judging
+import Operations
+
+/// The signs of `use-during-delete`: a request failed or got no answer while its quorum queue was
+/// being deleted.
+struct DeleteErrors {
+  /// How a channel reports, to its client or in a crash, that a quorum queue's members are gone.
+  private static let goneInErrors = ["failed consuming from quorum", "Cannot get a message from"]
+  private static let goneInCrashes = [
+    "{register_enqueuer,", "{rabbit_quorum_queue,consume,", "{case_clause,{error,noproc}}",
+    "{case_clause,{error,shutdown}}", "{case_clause,{error,{shutdown,delete}}}",
+  ]
+  private static let clockSkew = Duration.seconds(2)
+
+  /// When the queue was being deleted.
+  let periods: [ClosedRange<Instant>]
+  let log: [BugEvidence.LogLine]
+
+  /// For a crash that names no queue.
+  var hasCrash: Bool { log.contains { isDuringDelete($0.at) && Self.reportsGoneQueue($0) } }
+
+  /// Whether a delete explains the internal error of a client on this node.
+  func explain(_ error: Witness, on node: NodeID?, of queue: String) -> Bool {
+    let near = error.to.earlier(by: Self.clockSkew)...error.to + Self.clockSkew
+    let lines = log.filter { $0.node == node && near.contains($0.at) }
+    if isDuringDelete(error.to) {
+      return Self.goneInErrors.contains { error.text.contains($0) }
+        || lines.contains(where: Self.reportsGoneQueue)
+    }
+    // A connection can report the crash of its channel much later, and logs it again then.
+    return periods.contains { $0.upperBound <= error.to }
+      && lines.contains { $0.line.contains("{shutdown,delete}") }
+      && lines.contains { $0.line.contains("_\(queue)'") }
+  }
+
+  /// Whether a violation of the confirm protocol is a publish that a delete left unanswered.
+  func explain(skipped: Witness) -> Bool {
+    skipped.text.contains("never acked or nacked") && isDuringDelete(skipped.from)
+  }
+
+  private func isDuringDelete(_ instant: Instant) -> Bool {
+    periods.contains { $0.contains(instant) }
+  }
+
+  private static func reportsGoneQueue(_ entry: BugEvidence.LogLine) -> Bool {
+    goneInCrashes.contains { entry.line.contains($0) }
+  }
+}

@@ -1,0 +1,72 @@
+import Environment
+import Harness
+import Judging
+import Operations
+import Testing
+
+@testable import Exploration
+
+/// An operator's delete, and the failures that it explains.
+@Suite struct DeleteTests {
+  private static let getFailed = "541 INTERNAL_ERROR: Cannot get a message from queue 'q'"
+  private static let crash = "{case_clause,{error,{shutdown,delete}}} '%2F_q'"
+
+  private func time(_ seconds: Int) -> Instant { .zero + .seconds(seconds) }
+
+  private func witness(_ text: String, at second: Int) -> Witness {
+    Witness(message: nil, operations: [], from: time(second), to: time(second), text: "\(text)")
+  }
+
+  /// The queue is deleted from 10 s to 17 s. The client is on n1.
+  @Test(
+    arguments: [
+      (12, getFailed, "", 1, true), (5, getFailed, "", 1, false), (30, getFailed, "", 1, false),
+      (12, "541", "", 1, false), (12, "541", crash, 1, true), (12, "541", crash, 2, false),
+      (30, "541", crash, 1, true), (30, "541", crash, 2, false), (5, "541", crash, 1, false),
+      (30, "541", crash.replacing("_q", with: "_other"), 1, false),
+      (30, "541", crash.replacing("{shutdown,delete}", with: "badarg"), 1, false),
+    ] as [(Int, String, String, UInt32, Bool)])
+  func anInternalErrorNeedsTheDeleteInItsTextOrLog(
+    second: Int, text: String, logged: String, node: UInt32, isExplained: Bool
+  ) {
+    let deletes = DeleteErrors(
+      periods: [time(10)...time(17)], log: [(time(second), NodeID(node), logged)])
+    #expect(deletes.explain(witness(text, at: second), on: NodeID(1), of: "q") == isExplained)
+  }
+
+  @Test(arguments: [
+    (12, "was never acked or nacked", true), (20, "was never acked or nacked", false),
+    (12, "was acked twice", false),
+  ])
+  func onlyAPublishDuringADeleteMayGoUnanswered(second: Int, text: String, isExplained: Bool) {
+    let deletes = DeleteErrors(periods: [time(10)...time(17)], log: [])
+    #expect(deletes.explain(skipped: witness(text, at: second)) == isExplained)
+  }
+
+  @Test func aDeleteThatFailsIsRepeatedBeforeTheDeclare() throws {
+    let workload = "workload: {name: combined, set: {redeclares: 8s}}\ntail: 20s\n"
+    let calm = try EditedRun(.quorum, workload + "steps: []")
+    let first = try #require(actions(in: calm).first)
+    let at = (first.at - calm.time(0)).nanoseconds / 1_000_000 + 2
+    let target = "target: \(try #require(first.node))"
+    let run = try EditedRun(
+      .quorum,
+      workload + "steps: [{at: \(at)ms, fault: kill, \(target)}, "
+        + "{after: 40s, fault: start, \(target)}]")
+    let deletes = actions(in: run).prefix { $0.action == .delete }.filter { $0.stage != .invoke }
+    #expect(deletes.count > 1 && deletes.last?.stage == .ok)
+    #expect(actions(in: run).contains { $0.action == .declare && $0.stage == .ok })
+    #expect(try run.result().verdict != .invalid)
+  }
+
+  private func actions(in run: EditedRun)
+    -> [(at: Instant, node: NodeID?, action: OperatorAction, stage: ChurnOperation.Stage)]
+  {
+    run.history.events.compactMap { timed in
+      guard case .broker(let seen) = timed.event, case .churn(let operation)? = seen.evidence,
+        let action = operation.byOperator?.action
+      else { return nil }
+      return (timed.at, seen.node, action, operation.stage)
+    }
+  }
+}
