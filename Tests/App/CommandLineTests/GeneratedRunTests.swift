@@ -52,6 +52,12 @@ import Testing
       let opening = try text(of: "runs/latest/" + name).split(separator: "Reproduce")[0]
       #expect(opening.contains("failed queue") && opening.contains(Self.words))
     }
+    let queues = try ResultsFile.read(text(of: "runs/latest/results.json")).run.queues
+    let dropped = queues.reduce(0) { $0 + $1.allowed(as: .droppedByPolicy) }
+    let bar = try text(of: "runs/latest/report.html").firstMatch(of: /bar-caption">([^<]*)/)?.1
+    #expect(
+      bar?.contains(" \(dropped) dropped by policy") == true && bar?.contains("unaccounted") == true
+    )
     #expect(try await stoat("verify runs/latest").succeeded)
   }
 

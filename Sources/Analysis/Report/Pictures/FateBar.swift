@@ -13,7 +13,8 @@ struct FateBar: LaidOutDrawing {
   private static let fates: [(name: MeasureName, style: String)] = [
     (.delivered, "kept"), (.deadLettered, "kept"), (.recovered, "more"), (.lost, "lost"),
     (.droppedByPolicy, "allowed"), (.lostByClientChoice, "allowed"),
-    (.undrained, "open"), (.vanished, "unkept"), (.returned, "unkept"), (.refused, "unkept"),
+    (.undrained, "open"), (.vanished, "unkept"), (.returned, "unkept"),
+    (.refused, "unkept"),
   ]
 
   let run: RunResult
@@ -47,9 +48,19 @@ struct FateBar: LaidOutDrawing {
     // The ledger counts a message that was lost after its delivery as delivered.
     var lostLater = measured.total - measured.undelivered
     var shares: [(count: Int, label: String, style: String)] = []
+    var unaccounted = 0
     for fate in Self.fates {
       var count = fate.name == .lost ? measured.total : type.count(fate.name) ?? 0
       var label = fate.name == .lost ? "lost" : MeasureCatalogue.measure(fate.name).label
+      // The measure of an allowed outcome includes the messages that have no evidence for it.
+      if let allowed = AllowedLosses.fates.first(where: { $0.measure == fate.name }) {
+        let proved = AllowedLosses.count(allowed, in: type.queues)
+        unaccounted += count - proved
+        count = proved
+      }
+      if fate.name == .undrained, unaccounted > 0 {
+        shares.append((unaccounted, "\(Readable.count(unaccounted)) unaccounted", fate.style))
+      }
       if fate.style == "kept", lostLater > 0 {
         let moved = min(count, lostLater)
         count -= moved
