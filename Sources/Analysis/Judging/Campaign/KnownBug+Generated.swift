@@ -67,6 +67,13 @@ extension KnownBug {
       conditions: [.nodeFailureOrBusyLink, .nodeWithoutReplica],
       signs: [.state(.missedDeliveries)]),
     KnownBug(
+      scenario: "unannounced-leader",
+      title: "A recent consumer starves if the next leader of its quorum queue has restarted",
+      links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
+      cause: "The leader announces itself before it has applied the subscription again.",
+      symptoms: [.progress, .eventualDrain, .noOrphans], conditions: [.nodeFailure],
+      signs: [.state(.pendingSettlement), .subscribedBeforeKill]),
+    KnownBug(
       scenario: "stale-members",
       title: "A channel gets only nacks from a quorum queue that was declared again on other nodes",
       links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
@@ -91,9 +98,10 @@ extension KnownBug {
       signs: [.state(.forgottenConsumer)]),
     KnownBug(
       scenario: "repeated-consume-ok",
-      title: "A consume is answered twice if a member of its quorum queue stops meanwhile",
+      title:
+        "A consume or cancel is answered twice if a member of its quorum queue stops meanwhile",
       links: [], versions: "seen on 3.13.7", fixedIn: [4, 1], isCauseConfirmed: false,
-      cause: "The channel queues its answer before it asks the queue, and again when it retries.",
+      cause: "The channel queues its answer before it asks the queue, and again if that fails.",
       symptoms: [.deliveryProtocol], signs: [.retriedConsumes]),
     KnownBug(
       scenario: "repeated-consume-ok",

@@ -103,7 +103,7 @@ package struct KnownBug: Hashable, Sendable {
     case blockedSinceRemoval
     /// Each delivery to an unknown consumer directly followed a cancel that a failure had delayed.
     case cancelDuringFailure
-    /// Each protocol error is a second consume-ok, directly after a consume that was retried.
+    /// Each protocol error is a second answer to a consume or a cancel that met a stopping member.
     case retriedConsumes
     /// Each wrong message was held by a channel when that settled a delivery of a deleted queue.
     case staleSettlements
@@ -113,6 +113,8 @@ package struct KnownBug: Hashable, Sendable {
     case missedStatus
     /// After a cancel, a new message overtook the waiting ones.
     case skippedBacklog
+    /// Each starved consumer had subscribed just before a node was killed.
+    case subscribedBeforeKill
   }
 
   /// What stoat_state.erl recognises in the states of a queue's processes.
@@ -133,6 +135,8 @@ package struct KnownBug: Hashable, Sendable {
     case firstDeliveryUnacked = "first-delivery-unacked"
     /// A consumer holds deliveries that its channel on another node has not seen.
     case missedDeliveries = "missed-deliveries"
+    /// A channel still waits for the queue to apply a settlement.
+    case pendingSettlement = "pending-settlement"
     /// A channel knows none of the queue's members.
     case staleMembers = "stale-members"
     /// A channel has a consumer of the queue, but no state for its deliveries.

@@ -24,8 +24,21 @@ extension BugEvidence {
   }
 
   func hasRetriedConsumes(_ queue: QueueResult) -> Bool {
-    InterruptedRequests(consumesOf: queue.description.id, in: events)
-      .explain(queue.finding(.deliveryProtocol)?.witnesses ?? [])
+    let id = queue.description.id
+    let (moves, deletes) = (effects.only([.leaderMoved]), deleteErrors(of: [id]).periods)
+    let consumes = InterruptedRequests(consumesOf: id, in: events)
+    let cancels = InterruptedRequests(repeatedCancelsOf: id, in: events) { wait in
+      moves.occur(from: wait.lowerBound, to: wait.upperBound)
+        || deletes.contains { $0.overlaps(wait) }
+    }
+    let breaches = queue.finding(.deliveryProtocol)?.witnesses ?? []
+    return !breaches.isEmpty
+      && breaches.allSatisfy { consumes.explain([$0]) || cancels.explain([$0]) }
+  }
+
+  func hasRecentSubscriptions(_ queue: QueueResult) -> Bool {
+    RecentSubscriptions(of: queue.description.id, in: events, under: effects)
+      .explain(queue.finding(.progress)?.witnesses ?? [])
   }
 
   /// A dead-letter queue shows what happened in its source.

@@ -204,6 +204,7 @@ final class BugEvidence {
     case .unansweredDuringDelete: return skipsOnlyDuringDeletes(queue)
     case .missedStatus: return hasMissedStatus(queue)
     case .skippedBacklog: return hasSkippedBacklog(queue)
+    case .subscribedBeforeKill: return hasRecentSubscriptions(queue)
     case .reversedBatches: return hasReversedBatches(queue)
     case .downSinceMaintenance: return isDownSinceMaintenance(queue)
     case .logged, .partitionAtReset, .partitionAfterPause: return shows(sign, in: []) { _ in true }

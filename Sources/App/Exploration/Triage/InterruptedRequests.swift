@@ -28,6 +28,16 @@ struct InterruptedRequests {
     error = "not valid now: 60.21 "
   }
 
+  /// The same for basic.cancel-ok, which RabbitMQ repeats without a pause.
+  init(
+    repeatedCancelsOf queue: QueueID, in events: [TimedEvent],
+    mayStopMember: (ClosedRange<Instant>) -> Bool
+  ) {
+    answers = Self.waits(of: queue, in: events) { $0 == .cancel }.filter(mayStopMember)
+      .map(\.upperBound)
+    error = "not valid now: 60.31 "
+  }
+
   private static func waits(
     of queue: QueueID, in events: [TimedEvent], for isWanted: (Action) -> Bool
   ) -> [ClosedRange<Instant>] {

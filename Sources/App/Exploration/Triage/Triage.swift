@@ -232,7 +232,8 @@ struct Triage {
       let consumers = (plan.clients ?? []).map(\.description).filter { $0.role == .consumer }
       return queues.contains { queue in consumers.count { $0.queue == queue.id } > 32 }
     case .nodeWithoutReplica:
-      return queues.allSatisfy { $0.groupSize > 0 && $0.groupSize < plan.cluster.nodes }
+      return faults.contains(.removeMember)
+        || queues.allSatisfy { $0.groupSize > 0 && $0.groupSize < plan.cluster.nodes }
     case .queueRestart:
       return faults.contains {
         $0.interruptsNode || $0.disconnectsPeers || [.transferLeader, .drain].contains($0)

@@ -176,6 +176,41 @@ import Testing
     #expect(found.messages.map(\.sequence) == exposed)
   }
 
+  /// The fault is at 20 s. Consumer 0 subscribes at these times.
+  @Test(
+    arguments: [
+      ("kill", [19], 0, true), ("kill", [19], 1, false), ("kill", [5], 0, false),
+      ("kill", [19, 25], 0, false), ("stop", [19], 0, false),
+    ] as [(String, [Int], UInt32, Bool)])
+  func onlyASubscriptionJustBeforeAKillMissesTheLeader(
+    fault: String, seconds: [Int], starved: UInt32, isExplained: Bool
+  ) throws {
+    let steps = "[{at: 20s, fault: \(fault), target: n1}, {after: 1s, fault: start, target: n1}]"
+    let run = try EditedRun(.quorum, "tail: 10s\nsteps: " + steps)
+    let effects = try #require(try run.result().run.timeline.effects)
+    let call = Invocation(
+      operation: OperationID(0), client: ClientID(0), queue: Self.queue,
+      action: .consume(prefetch: 1))
+    let events = seconds.map { TimedEvent(at: run.time($0), .invoked(call)) }
+    var stall = Witness(message: nil, operations: [], from: .zero, to: .zero, text: "")
+    stall.client = ClientID(starved)
+    let recent = RecentSubscriptions(of: Self.queue, in: events, under: effects)
+    #expect(recent.explain([stall]) == isExplained)
+  }
+
+  @Test(arguments: [(true, "60.31", true), (false, "60.31", false), (true, "60.60", false)])
+  func onlyAStoppingMemberExplainsASecondCancelOk(stops: Bool, method: String, isExplained: Bool) {
+    let call = Invocation(
+      operation: OperationID(0), client: ClientID(0), queue: Self.queue, action: .cancel)
+    let events = [Event.invoked(call), .completed(call.operation, .ok(.accepted))].map {
+      TimedEvent(at: .zero, $0)
+    }
+    let text = "a method that is not valid now: \(method) on channel 1, which is open"
+    let breach = Witness(message: nil, operations: [], from: .zero, to: .zero, text: "\(text)")
+    let cancels = InterruptedRequests(repeatedCancelsOf: Self.queue, in: events) { _ in stops }
+    #expect(cancels.explain([breach]) == isExplained)
+  }
+
   @Test func aStaleSettlementExplainsNoOtherLoss() throws {
     var run = try EditedRun(
       .quorum,

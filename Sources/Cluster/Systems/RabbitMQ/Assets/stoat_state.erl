@@ -176,6 +176,7 @@ signs(Q, Parts, AllChannels) ->
         {"first-delivery-unacked", [Pid || {Pid, _, #{0 := _}} <- Holders, lists:member(Pid, AllChannels)] =/= []},
         {"missed-deliveries", [Pid || {Pid, up, Held} <- Holders, node(Pid) =/= node(),
                                       lists:max(maps:keys(Held)) > last_delivery(Q, Pid)] =/= []},
+        {"pending-settlement", [Pid || {channel, Pid, State} <- Parts, find(fun is_settlement/1, State) =/= []] =/= []},
         {"stale-members", [Servers || {channel, _, State} <- Parts, Servers <- known_members(State),
                                       [N || {_, N} <- Servers, lists:member(N, Members)] =:= []] =/= []},
         {"forgotten-consumer", [State || Members =/= [], {channel, _, State} <- Parts, is_list(State),
@@ -213,6 +214,10 @@ last_delivery(Q, Channel) ->
 known_members(Channel) ->
     [element(2, Settings) || Client <- records(state, Channel), element(3, Client) =:= undefined,
                              Settings <- [element(2, Client)], element(1, Settings) =:= cfg].
+
+%% An entry of a channel's pending commands.
+is_settlement({undefined, {Kind, _, [_ | _]}}) -> lists:member(Kind, [settle, return, discard]);
+is_settlement(_) -> false.
 
 is_awaiting_snapshot(#{status := Status}) when element(1, Status) =:= sending_snapshot -> true;
 is_awaiting_snapshot(_) -> false.
