@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Operations
+import Record
 
 /// What a publisher has been waiting for.
 struct PublisherProgress: Sendable {
@@ -95,4 +96,11 @@ struct ConsumerProgress: Sendable {
   }
 
   mutating func restartClock() { idle = nil }
+}
+
+extension MessageRecord {
+  /// Whether its ack followed a return, which the client may have been unable to attribute.
+  var followsReturn: Bool {
+    flags.contains(.returned) || flags.contains(.acked) && !flags.contains(.promised)
+  }
 }

@@ -230,7 +230,7 @@ struct ProgressMonitor: Sendable {
       clients[client].publisher.write(number, at: now)
     default:
       // A confirm that comes after its publish timed out is progress too.
-      clients[client].publisher.answer(number, isReturned: message.flags.contains(.returned))
+      clients[client].publisher.answer(number, isReturned: message.followsReturn)
       let isReturned = rules.outagesNeedConfirm && message.flags.contains(.returned)
       let isAck = message.flags.contains(.acked) && !isReturned
       guard step == .answered, isAck || expectsNacks[queue] else { return }
