@@ -23,6 +23,8 @@ struct RoundState: Sendable {
   var returned: Set<MessageID> = []
   /// Whether the written publishes await the answer to a close.
   var awaitsCloseAnswer = false
+  /// How many waits for confirms in a row have ended without them.
+  var vainWaits = 0
   private var number: UInt64 = 0
 
   init(_ plan: PublishRounds, mode: SessionStyle.Mode) {
@@ -43,6 +45,8 @@ struct RoundState: Sendable {
 extension Interpreter {
   /// How long a publisher waits for its confirms, and for its next session.
   private static let roundPatience = Duration.seconds(1)
+  /// Each wait in vain doubles the next, so that a slow queue does not look like a stalled one.
+  private static let mostDoublings = 3
 
   /// Ends the round if that is due. Returns until when the publisher must wait; nil if it need not.
   mutating func pauseBetweenRounds(_ index: Int, at now: Instant, into actions: inout [Action])
@@ -54,10 +58,12 @@ extension Interpreter {
       let isCutShort = phase != .load && state.mode != .confirmed && state.sent > 0
       guard state.sent >= state.round.messages || isCutShort else { return nil }
       let patience = state.mode == .confirmed && state.round.awaitsConfirms
-      clients[index].rounds?.stage = .awaitingConfirms(
-        until: patience ? now + Self.roundPatience : now)
+      let wait = Self.roundPatience * (1 << min(state.vainWaits, Self.mostDoublings))
+      clients[index].rounds?.stage = .awaitingConfirms(until: patience ? now + wait : now)
     case .awaitingConfirms(let until):
       if clients[index].outstanding > 0, now < until { return until }
+      let vainWaits = clients[index].outstanding > 0 ? state.vainWaits + 1 : 0
+      if state.round.awaitsConfirms { clients[index].rounds?.vainWaits = vainWaits }
       endRound(state.round.ending, of: index, at: now, into: &actions)
     case .closing(let until):
       if now < until || state.awaitsCloseAnswer { return max(until, now + Self.roundPatience) }

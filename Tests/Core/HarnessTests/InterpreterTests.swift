@@ -104,6 +104,35 @@ import Testing
           SessionOpening(session: SessionID(2), client: ClientID(1), node: NodeID(1)))))
   }
 
+  @Test(arguments: [false, true])
+  func aShortLivedPublisherWaitsLongerAfterEachWaitInVain(isConfirmed: Bool) throws {
+    let rounds = try #require(
+      (UInt64(0)...).lazy.map { PublishRounds(seed: $0, maxMessages: 1, endings: [.closeChannel]) }
+        .first { plan in (0..<5).allSatisfy { plan.round($0).awaitsConfirms } })
+    var publisher = ClientPlan(
+      Samples.client(0, .publisher),
+      .publish(Windowed(Publishes(seed: 1, client: 0, bytes: 24...24), limit: 2)))
+    publisher.rounds = rounds
+    var bench = Bench()
+    bench.interpreter = Interpreter(clients: [publisher], queues: [Self.queue])
+    bench.receive(.phase(.load))
+    var (now, waits) = (Int64(0), [Int64]())
+    for round in UInt32(0)..<5 {
+      let start = now
+      bench.session(0, .opened(incarnation: round), at: now)
+      if isConfirmed { bench.session(0, .completed(OperationID(round), .confirmed), at: now) }
+      while bench.commands.last?.1 != .closeChannel, now < start + 20_000 {
+        now += 500
+        bench.receive(.tick, at: now)
+      }
+      waits.append(now - start)
+      if !isConfirmed {
+        bench.session(0, .completed(OperationID(round), .indefinite(.connectionLost, "")), at: now)
+      }
+    }
+    #expect(waits == (isConfirmed ? [0, 0, 0, 0, 0] : [1_000, 2_000, 4_000, 8_000, 8_000]))
+  }
+
   @Test func aConsumerThatTimedOutLeavesItsChannel() {
     var consumer = ClientPlan(
       Samples.client(0, .consumer), .consume(Consumption(prefetch: 1, hold: .zero)))
