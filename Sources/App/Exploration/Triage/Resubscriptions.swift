@@ -15,6 +15,8 @@ struct Resubscriptions {
   }
 
   private static let early = Duration.milliseconds(20)
+  /// How long a busy queue may still count a delivery as held after its client has settled it.
+  private static let settling = Duration.seconds(5)
 
   /// Those that a channel delivered again after it had subscribed while it held them.
   private(set) var repeated: Set<MessageID> = []
@@ -25,7 +27,7 @@ struct Resubscriptions {
   init(of queue: QueueID, in events: [TimedEvent]) {
     var calls: [OperationID: (action: Action, client: ClientID, at: Instant)] = [:]
     var clients: [SessionID: ClientID] = [:]
-    var held: [ClientID: [Receipt]] = [:]
+    var held: [ClientID: [(receipt: Receipt, until: Instant?)]] = [:]
     var carried: [ClientID: [Receipt]] = [:]
     var (cancelled, subscribing) = (Set<ClientID>(), Set<ClientID>())
     var subscriptions: [Subscription] = []
@@ -45,7 +47,8 @@ struct Resubscriptions {
       case .invoked(let call) where call.queue == queue:
         calls[call.operation] = (call.action, call.client, timed.at)
         guard case .consume = call.action else { continue }
-        carried[call.client] = held[call.client]
+        held[call.client]?.removeAll { $0.until.map { $0 < timed.at } == true }
+        carried[call.client] = held[call.client]?.map(\.receipt)
         subscribing.insert(call.client)
       case .completed(let operation, .ok):
         guard let (action, client, since) = calls.removeValue(forKey: operation) else { continue }
@@ -60,7 +63,7 @@ struct Resubscriptions {
       case .delivered(let delivery) where delivery.queue == queue:
         let receipt = delivery.receipt
         guard let client = clients[receipt.session] else { continue }
-        held[client, default: []].append(receipt)
+        held[client, default: []].append((receipt, nil))
         // Until the answer, deliveries are those of the former subscription.
         defer { if subscribing.contains(client) { carried[client, default: []].append(receipt) } }
         guard let place = current(client) else { continue }
@@ -71,7 +74,10 @@ struct Resubscriptions {
         }
       case .settled(let settled):
         guard let client = clients[settled.session] else { continue }
-        held[client]?.removeAll { settled.covers($0.tag) }
+        held[client] = held[client]?.compactMap { receipt, until in
+          let end = until ?? (settled.covers(receipt.tag) ? timed.at + Self.settling : nil)
+          return end.map { $0 < timed.at } == true ? nil : (receipt, end)
+        }
       default: break
       }
     }

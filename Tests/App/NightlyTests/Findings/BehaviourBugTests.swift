@@ -127,7 +127,7 @@ import Testing
 
   /// A consumer receives message 0, and subscribes again at 20 ms. Message 1 follows at 100 ms.
   private func resubscription(
-    holds: Bool, inFlight: Receipt? = nil, then next: Receipt, at milliseconds: Int
+    settledAt: Int?, inFlight: Receipt? = nil, then next: Receipt, at milliseconds: Int
   ) -> Resubscriptions {
     let (client, session) = (ClientID(0), SessionID(0))
     func call(_ number: UInt32, _ action: Action, _ answer: Answer) -> [Event] {
@@ -136,14 +136,15 @@ import Testing
       return [.invoked(call), .completed(operation, .ok(answer))]
     }
     let ack = Settlement(session: session, tag: 1, multiple: false, kind: .ack)
+    let opening = SessionOpening(session: session, client: client, node: NodeID(1))
     var consume = call(1, .consume(prefetch: 1), .accepted)
     if let inFlight {
       consume.insert(.delivered(Delivery(queue: Self.queue, receipt: inFlight)), at: 1)
     }
     let steps: [(Int, [Event])] = [
-      (0, [.sessionOpened(SessionOpening(session: session, client: client, node: NodeID(1)))]),
-      (1, [.delivered(Delivery(queue: Self.queue, receipt: receipt(0, tag: 1)))]),
-      (2, holds ? [] : [.settled(ack)]), (10, call(0, .cancel, .accepted)),
+      (-9_000, [.sessionOpened(opening)]),
+      (-8_000, [.delivered(Delivery(queue: Self.queue, receipt: receipt(0, tag: 1)))]),
+      (settledAt ?? 0, settledAt == nil ? [] : [.settled(ack)]), (10, call(0, .cancel, .accepted)),
       (20, consume),
       (milliseconds, [.delivered(Delivery(queue: Self.queue, receipt: next))]),
       (100, call(2, .publish(receipt(1).message), .confirmed)),
@@ -160,21 +161,22 @@ import Testing
       redelivered: false)
   }
 
-  @Test(arguments: [true, false]) func aResubscriptionRepeatsOnlyWhatItsChannelHeld(holds: Bool) {
-    let found = resubscription(holds: holds, then: receipt(0), at: 90)
-    #expect(found.repeated == (holds ? [receipt(0).message] : []))
+  @Test(arguments: [(nil, true), (-1_000, true), (-6_000, false)] as [(Int?, Bool)])
+  func aResubscriptionRepeatsOnlyWhatItsChannelHeld(settledAt: Int?, isRepeated: Bool) {
+    let found = resubscription(settledAt: settledAt, then: receipt(0), at: 90)
+    #expect(found.repeated == (isRepeated ? [receipt(0).message] : []))
   }
 
   @Test(arguments: [(5, true), (6, false)] as [(UInt32, Bool)])
   func aResubscriptionRepeatsWhatArrivedBeforeItsAnswer(number: UInt32, isRepeated: Bool) {
     let found = resubscription(
-      holds: false, inFlight: receipt(5), then: receipt(number, tag: 3), at: 90)
+      settledAt: -6_000, inFlight: receipt(5), then: receipt(number, tag: 3), at: 90)
     #expect(found.repeated == (isRepeated ? [receipt(5).message] : []))
   }
 
   @Test(arguments: [(20, true), (90, false)])
   func aResubscriptionSkipsOnlyAfterADeliveryInFlight(at: Int, skips: Bool) {
-    let found = resubscription(holds: false, then: receipt(7), at: at)
+    let found = resubscription(settledAt: -6_000, then: receipt(7), at: at)
     #expect(found.skipped == (skips ? [receipt(1).message] : []))
   }
 
