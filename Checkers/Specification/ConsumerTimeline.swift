@@ -313,6 +313,8 @@ struct ConsumerTimeline {
     {
       var again = close
       (again.kind, again.from, again.unseenFrom) = (.inFlight, stop, max(stop, close.unseenFrom))
+      // The first release has freed the credit of what it kept, which a limit may have dropped.
+      again.capacity += kept
       releases.append(again)
     }
     close.unseenFrom = max(close.unseenFrom, nextCredit)

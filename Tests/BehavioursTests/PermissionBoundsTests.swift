@@ -153,6 +153,25 @@ import Workloads
     #expect(try run.violations() == (isLost ? [] : [.queueLimits]))
   }
 
+  /// A consumer with a prefetch of 2 is lost with its node, and what it held expires.
+  @Test(arguments: [2, 3]) func aReturningNodeHasTheCreditOfExpiredDeliveries(flagged: Int) throws {
+    var run = BehaviourStory([Self.ttl])
+    run.story.consume(prefetch: 2)
+    let held = (0..<2).map { _ in run.publish() }
+    for message in held { run.story.deliver(message) }
+    run.story.fault(0, "restart", .began)
+    run.story.lose(session: 2)
+    run.story.wait(.seconds(3))
+    for message in held { run.witnessDrop(of: message) }
+    for message in (0..<flagged).map({ _ in run.publish() }) {
+      run.story.get(message, client: 3, redelivered: true)
+      run.story.settle(message, by: 3)
+    }
+    run.story.fault(0, "restart", .proved)
+    for node in run.plan.nodes { run.poll(node) }
+    #expect(try (run.judgement(of: .linearizableBag) == .violated) == (flagged > 2))
+  }
+
   @Test(arguments: [(1, true), (2, false)])
   func eachCancelExplainsOneUnseenDelivery(cancels: Int, isViolated: Bool) throws {
     var run = BehaviourStory([.init("delivery-limit", 2)])
