@@ -45,6 +45,9 @@ class Catches(unittest.TestCase):
         self.assertEqual(caught(failure, failure, run("")), set())
         self.assertEqual(caught(failure, failure, run(""), run("")), {"a"})
 
+    def test_a_common_bug_makes_no_suspect(self):
+        self.assertEqual(Evidence([run("a", "at-least-once", bug="commit-after-reject")]).cases, [])
+
 
 if __name__ == "__main__":
     unittest.main()
