@@ -113,6 +113,7 @@ struct ConsumerTimeline {
     for number in consumer.deliveries {
       let delivery = queue[delivery: number]
       credit.advance(from: aliveAt, to: delivery.receivedAt, open: &open)
+      credit.receive(number, settledAt: delivery.endedAt)
       let limit = credit.limit
       while open.count >= limit, let hold = open.first {
         guard hold.end <= delivery.receivedAt else {

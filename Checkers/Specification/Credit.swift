@@ -56,12 +56,15 @@ struct Credit {
   private let consumeOvertakes: Bool
   private(set) var limit = Int.unlimited
 
-  /// The deliveries, if a recovery can make the open holds omit some whose acks still give credit.
-  private let holds: [Hold]
+  /// The deliveries that the client has not settled; nil without a second request. The open holds
+  /// omit those that a failure may have released.
+  private var unsettled: OpenHolds?
+  /// After a recovery, the acks of such deliveries still give credit.
+  private let mayRecover: Bool
 
   init(of consumer: Consumer, in queue: RecordedQueue, under failures: QueueFailures) {
-    let isNeeded = queue.hasInstants && !failures.recoveries.isEmpty && consumer.requests.count > 1
-    holds = isNeeded ? consumer.deliveries.map { queue[delivery: $0] } : []
+    unsettled = queue.hasInstants && consumer.requests.count > 1 ? OpenHolds() : nil
+    mayRecover = !failures.recoveries.isEmpty
     requests = consumer.requests[...]
     consumeOvertakes = queue.hasInstants && queue.record.header.queues[queue.place].kind != .quorum
     recoveries = failures.recoveries.drop { $0.to < consumer.requests.first?.invokedAt ?? .min }
@@ -95,6 +98,10 @@ struct Credit {
     limit = prefetch == 0 ? .unlimited : prefetch * renewals
   }
 
+  mutating func receive(_ delivery: Int32, settledAt: Int64) {
+    unsettled?.insert(delivery, endingAt: settledAt)
+  }
+
   /// A queue that has ignored the limit dates nothing by it.
   mutating func exceed() { prefetch += 1 }
 
@@ -108,9 +115,10 @@ struct Credit {
       // After a cancel with `no-wait`, nothing marks the last delivery of the old subscription.
       let isPipelined = cancel.endedAt > request.invokedAt && cancel.endedAt < .max
       replaced = (isPipelined ? cancel.endedAt + Self.lateDeliveries : request.invokedAt, prefetch)
-      prefetch = max(
-        open.count,
-        holds.count { $0.receivedAt < request.invokedAt && request.invokedAt <= $0.endedAt })
+      unsettled?.removeAll(endingBy: request.invokedAt - 1)
+      let carried = unsettled?.count ?? 0
+      prefetch = max(open.count, mayRecover ? carried : 0)
+      largest = max(largest, carried + Int(request.prefetch))
     }
     prefetch =
       request.prefetch == 0 ? .unlimited : min(.unlimited, prefetch + Int(request.prefetch))

@@ -25,6 +25,10 @@ import Workloads
   private static let first = setting("STOAT_GENERATED_FIRST") ?? 1
   private static let count = setting("STOAT_GENERATED_PLANS") ?? 6
 
+  /// In 3256, the first answer on a new channel is a return. In 4545, a channel collects the
+  /// deliveries of eight subscriptions during a partition, and then closes.
+  private static let rare: [UInt64] = [3256, 4545]
+
   private static func setting(_ name: String) -> UInt64? {
     getenv(name).flatMap { UInt64(String(cString: $0)) }
   }
@@ -71,8 +75,7 @@ import Workloads
 
   @Test func generatedPlansRaiseNoFalseAlarm() async throws {
     var (total, unknown) = (0, 0)
-    // In seed 3256, the first answer on a new channel is a return.
-    for seed in Array(Self.first..<Self.first + Self.count) + (Self.count < 100 ? [3256] : []) {
+    for seed in Array(Self.first..<Self.first + Self.count) + (Self.count < 100 ? Self.rare : []) {
       var options = try PlanOptions(#require(ScenarioLibrary.named("generated")))
       options.kinds = [.quorum, seed % 2 == 0 ? .mirrored : .plain]
       (options.seed, options.queuesOfKind) = (seed, 1)
