@@ -692,7 +692,7 @@ let targets: [Target] = [
   tests(
     .unit, "Tests/App/NightlyTests",
     [
-      "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "SystemControl",
+      "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "SystemControl", "Checkers",
       "Scenarios", "Hosts", "Systems", "Store", "Judging", "Report", "Program", "Planning",
       "Execution", "Evidence", "Exploration", "Nightly", "TestSupport", "TestNeeds", nioHTTP1,
     ]),
