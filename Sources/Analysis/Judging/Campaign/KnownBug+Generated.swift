@@ -37,7 +37,7 @@ extension KnownBug {
       cause: "A waiting consumer's reply ignores the message ids of its cancelled predecessor.",
       symptoms: [
         .flaggedRedelivery, .noResurrection, .exclusiveHold, .channelOrder, .linearizableFIFO,
-        .linearizableBag, .eventualDrain, .noOrphans,
+        .linearizableBag, .eventualDrain, .noOrphans, .queueLimits, .deadLetterOrder,
       ],
       conditions: [.singleActiveConsumer, .resubscriptions, .noCrash],
       signs: [.resubscribedWithDeliveries]),

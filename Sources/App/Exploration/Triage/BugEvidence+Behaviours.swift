@@ -10,8 +10,12 @@ extension BugEvidence {
   private var events: [TimedEvent] { wholeHistory?.events ?? [] }
 
   func failsOnlyAtResubscriptions(_ queue: QueueResult) -> Bool {
-    Resubscriptions(of: queue.description.id, in: events)
-      .explain(queue, hasSkippedFirst: states.has(.firstDeliveryUnacked, in: queue.description.id))
+    let id = queue.description.id
+    if let source = plan.queues.first(where: { $0.options.deadLetters == id }) {
+      return Resubscriptions(of: source.id, in: events).explain(deadLetters: queue)
+    }
+    return Resubscriptions(of: id, in: events)
+      .explain(queue, hasSkippedFirst: states.has(.firstDeliveryUnacked, in: id))
   }
 
   func isBlockedSinceRemoval(_ queue: QueueResult) -> Bool {

@@ -18,7 +18,8 @@ struct Resubscriptions {
   /// How long a busy queue may still count a delivery as held after its client has settled it.
   private static let settling = Duration.seconds(5)
 
-  /// Those that a channel delivered again after it had subscribed while it held them.
+  /// Those that a channel delivered again after it had subscribed while it held them. If it
+  /// requeues both deliveries at once, the queue has two copies from then on.
   private(set) var repeated: Set<MessageID> = []
   /// Those that were published during a subscription whose channel can have taken them for
   /// duplicates. They arrive late or never.
@@ -100,7 +101,8 @@ struct Resubscriptions {
         !messages.isEmpty && messages.allSatisfy { $0.map(explained.contains) == true }
       }
       switch guarantee {
-      case .flaggedRedelivery, .noResurrection, .exclusiveHold: return areAll(in: repeated)
+      case .flaggedRedelivery, .noResurrection, .exclusiveHold, .queueLimits, .deadLetterOrder:
+        return areAll(in: repeated)
       case .channelOrder: return areAll(in: skipped)
       case .linearizableFIFO, .linearizableBag: return areAll(in: repeated.union(skipped))
       case .eventualDrain, .noOrphans:
@@ -109,6 +111,13 @@ struct Resubscriptions {
       default: return false
       }
     }
+  }
+
+  /// The same for the dead-letter queue, which only the second copies can reach.
+  func explain(deadLetters queue: QueueResult) -> Bool {
+    var copies = self
+    copies.skipped = []
+    return copies.explain(queue)
   }
 }
 

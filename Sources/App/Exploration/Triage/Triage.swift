@@ -201,6 +201,10 @@ struct Triage {
     _ condition: KnownBug.Condition, for names: [String], crash: CrashReport?, by onset: Instant
   ) -> Bool {
     let queues = plan.queues.filter { names.contains($0.name) }
+    // What goes wrong in a queue can show in its dead-letter queue.
+    let sources = plan.queues.filter {
+      $0.options.deadLetters.map(queues.map(\.id).contains) == true
+    }
     let faults = run.faultCourses.filter { $0.began.map { $0 <= onset } ?? false }.compactMap {
       FaultKind(rawValue: $0.step.name)
     }
@@ -227,7 +231,7 @@ struct Triage {
     case .khepri: return run.metadataStore == .khepri
     case .pauseMinority:
       return plan.cluster.partitionHandling == .pauseMinority && run.metadataStore != .khepri
-    case .singleActiveConsumer: return queues.contains { $0.deliversToOneConsumer }
+    case .singleActiveConsumer: return (queues + sources).contains { $0.deliversToOneConsumer }
     case .manyConsumers:
       let consumers = (plan.clients ?? []).map(\.description).filter { $0.role == .consumer }
       return queues.contains { queue in consumers.count { $0.queue == queue.id } > 32 }
@@ -242,13 +246,10 @@ struct Triage {
     case .behaviours: return queues.contains { $0.usage != nil }
     case .transactions: return queues.contains { !plan.transactionalPublishers(of: $0.id).isEmpty }
     case .resubscriptions:
-      return queues.contains {
+      return (queues + sources).contains {
         $0.usage?.behaviours.contains { ["resubscriptions", "cancels"].contains($0.name) } == true
       }
     case .redeclares:
-      let sources = plan.queues.filter {
-        $0.options.deadLetters.map(queues.map(\.id).contains) == true
-      }
       return (queues + sources).contains { $0.usage?.redeclareInterval ?? .zero > .zero }
     case .crashReason(let text): return crash?.hasInReason(text) == true
     // In a generated queue, a crash needs a bug of its own.

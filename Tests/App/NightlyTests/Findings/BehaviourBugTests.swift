@@ -180,6 +180,19 @@ import Testing
     #expect(found.skipped == (skips ? [receipt(1).message] : []))
   }
 
+  @Test(arguments: [Guarantee.queueLimits, .deadLetterOrder, .noResurrection], [0, 1] as [UInt32])
+  func onlyARepeatedMessageHasASecondCopy(guarantee: Guarantee, number: UInt32) throws {
+    var queue = try judge(run(.quorum, "discards: 100, dead-letters: 1, delivery-limit: 2"))
+    let place = try #require(queue.findings.firstIndex { $0.guarantee == guarantee })
+    queue.findings[place].judgement = .violated
+    queue.findings[place].witnesses = [
+      Witness(message: receipt(number).message, operations: [], from: .zero, to: .zero, text: "")
+    ]
+    let found = resubscription(settledAt: nil, then: receipt(0), at: 90)
+    #expect(found.explain(queue) == (number == 0))
+    #expect(found.explain(deadLetters: queue) == (number == 0))
+  }
+
   @Test func aResubscriptionExplainsNoLoss() throws {
     var run = try run(.quorum, "resubscriptions: 1, single-active-consumer: 1")
     run.lose(at: 5)
