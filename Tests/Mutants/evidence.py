@@ -5,7 +5,7 @@ A mutant is a suspect if it acted in a group that failed, and had not passed the
   - the group passes in a run without mutants on it, and fails in none, except in another way by a known bug.
 A failure that Stoat labels as a known bug of the unmodified release can repeat by chance. It counts only if the
 group passes in two runs without any mutant in the broker, and no unmutated group of the cell shows that bug.
-The two most common ones never count.
+The three most common ones never count.
 """
 
 from dataclasses import dataclass
@@ -15,8 +15,8 @@ from functools import cached_property
 from trials import Run, Trial
 
 MAX_TRIES = 2
-# The unmodified release has these bugs in most runs of the behaviours that trigger them.
-COMMON_BUGS = {"use-during-delete", "commit-after-reject"}
+# The unmodified release has these bugs in most runs of the behaviours or scenarios that trigger them.
+COMMON_BUGS = {"use-during-delete", "commit-after-reject", "outdated-ack"}
 CONTROLS_OF_KNOWN_BUG = 2
 # The control runs that may be inconclusive before a case is given up.
 MAX_UNKNOWN_CONTROLS = 1
