@@ -74,7 +74,7 @@ import Workloads
 
   @Test func theScenariosOfANightRepeatNoDraw() throws {
     var drawn: [[String]] = []
-    for name in ["generated", "busy-links"] + ScenarioLibrary.suite {
+    for name in ["generated", "busy-links", "isolated-follower"] + ScenarioLibrary.suite {
       var options = try PlanOptions(#require(ScenarioLibrary.named(name)))
       (options.seed, options.kinds) = (5, [.quorum])
       if ScenarioLibrary.suite.contains(name) {
@@ -83,7 +83,7 @@ import Workloads
       }
       drawn += options.plan().queues.compactMap { $0.usage?.behaviours.map(\.name) }
     }
-    #expect(Set(drawn).count == 2 * 8 + ScenarioLibrary.suite.count * 12)
+    #expect(Set(drawn).count == 3 * 8 + ScenarioLibrary.suite.count * 12)
   }
 
   /// Otherwise the faults would be blamed for a failure that the operator alone causes.

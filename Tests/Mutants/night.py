@@ -59,7 +59,7 @@ class Night:
             if not fnmatch.filter(names, pattern):
                 raise SystemExit(f"no cell is named {pattern}; the night has: {' '.join(names)}")
         chosen = [cell for cell in self.cells if any(fnmatch.fnmatch(cell.name, each) for each in patterns or ["*"])]
-        drawn = ("generated", "busy-links")
+        drawn = ("generated", "isolated-follower", "busy-links")
         return sorted(chosen, key=lambda cell: (cell.scenario not in drawn, "generated" not in cell.name))
 
     def workspace(self, parent: Path, purpose: str, *inputs: object) -> Path:

@@ -31,7 +31,7 @@ package enum ScenarioLibrary {
     ].joined())
   private static let otherTexts =
     replicationSuite + machineFaults + [lostDeliveries] + streamAndRoutingBugs + [
-      application, generated, busyLinks,
+      application, generated, busyLinks, isolatedFollower,
     ]
   private static let texts = generalTexts + bugReproductions + otherTexts
 

@@ -73,10 +73,11 @@ import Testing
     let plans = try matrix.cells.map { try $0.job(7).spec.plan }
     let generated = plans.filter { !behaviours(of: $0).isEmpty }
     let fixed = plans.filter { behaviours(of: $0).isEmpty }
-    #expect(generated.allSatisfy { $0.groups.count == ($0.name == "generated" ? 8 : 12) })
+    let drawn: Set = ["generated", "isolated-follower"]
+    #expect(generated.allSatisfy { $0.groups.count == (drawn.contains($0.name) ? 8 : 12) })
     #expect(
       Set(generated.map(\.name)).symmetricDifference(fixed.map(\.name))
-        == ["generated", "split-brain"])
+        == drawn.union(["split-brain"]))
   }
 
   @Test func theCommandOfARunDrawsTheSameBehaviours() async throws {

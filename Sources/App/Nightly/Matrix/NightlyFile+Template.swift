@@ -30,12 +30,14 @@ extension NightlyFile {
       # split-brain compares the queue types. replication is a suite that aims at the rules of Raft
       # and of mirroring; it needs RabbitMQ 3.13 or later to prove which of them it exercised.
       # generated draws its faults, and the behaviours of each queue, from the seed.
+      # isolated-follower partitions a node that leads no queue, and then lets its clients recover.
       # busy-links saturates the links of one node; it needs RabbitMQ.
-      scenario: [split-brain, replication, generated, busy-links]
+      scenario: [split-brain, replication, generated, isolated-follower, busy-links]
       # The suite runs twice: with its own clients (null), and with generated ones on 12 queues.
       workload: [null, generated]
       # exclude and include work as in GitHub Actions.
-      exclude: [{scenario: [split-brain, generated, busy-links], workload: generated}]
+      exclude:
+        - {scenario: [split-brain, generated, isolated-follower, busy-links], workload: generated}
       include: [{workload: generated, queues: 12}]
       # rabbitmq: [3.13.7, 4.3.6]        # from stoat rabbitmq list (default: the system's)
       # resend: [true, false]            # flags take true or false

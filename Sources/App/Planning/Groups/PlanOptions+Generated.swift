@@ -65,8 +65,8 @@ extension PlanOptions {
       }
     }
     // The scenarios of a night continue one sequence, so that it repeats few pairs.
-    let place = (["generated"] + ScenarioLibrary.suite + ["busy-links"]).firstIndex(
-      of: scenario.name)
+    let night = ["generated"] + ScenarioLibrary.suite + ["busy-links", "isolated-follower"]
+    let place = night.firstIndex(of: scenario.name)
     let first = (place ?? 0) * max(Self.drawsPerCell, drawn.groups.count)
     var sequences: [[WorkloadSettings.Entry]: CombinationDraws] = [:]
     for index in drawn.groups.indices where drawn.groups[index].options.isGenerated {

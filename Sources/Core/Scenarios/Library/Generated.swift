@@ -25,4 +25,18 @@ extension ScenarioLibrary {
       - {at: 3s, fault: slow-links, target: n2, conditions: {bytes-per-second: 200000}}
       - {after: 10s, fault: heal}
     """
+
+  /// The night's other partitions move leaders or end in a kill, which both make clients recover.
+  static let isolatedFollower = """
+    name: isolated-follower
+    summary: Isolate a follower for longer than the net tick, under generated clients.
+    workload: generated
+    queues: 8
+    claim-liveness: true
+    deadlines: {drain: 25s}
+    tail: 42s
+    steps:
+      - {at: 8s..12s, fault: isolate, target: n3}
+      - {after: 10s..14s, fault: heal}
+    """
 }
