@@ -36,8 +36,8 @@ extension NightlyFile {
       # The suite runs twice: with its own clients (null), and with generated ones on 12 queues.
       workload: [null, generated]
       # exclude and include work as in GitHub Actions.
-      exclude:
-        - {scenario: [split-brain, generated, isolated-follower, busy-links], workload: generated}
+      exclude: [{scenario: [split-brain, generated, isolated-follower, busy-links], \
+    workload: generated}]
       include: [{workload: generated, queues: 12}]
       # rabbitmq: [3.13.7, 4.3.6]        # from stoat rabbitmq list (default: the system's)
       # resend: [true, false]            # flags take true or false
