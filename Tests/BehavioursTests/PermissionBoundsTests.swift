@@ -207,6 +207,25 @@ import Workloads
     #expect(try (run.judgement(of: .linearizableBag) == .violated) == isViolated)
   }
 
+  /// Four subscriptions hold eight messages, and a close can also lose the acks of as many.
+  @Test(arguments: [8, 9]) func aCloseReleasesOnlyWhatItsSubscriptionsHeld(flagged: Int) throws {
+    var run = BehaviourStory([.init("resubscriptions", 1)])
+    var held: [MessageID] = []
+    for subscription in 0..<4 {
+      if subscription == 0 { run.story.consume(prefetch: 2) } else { run.cancel(prefetch: 2) }
+      held += [run.publish(), run.publish()]
+      for message in held.suffix(2) { run.story.deliver(message) }
+    }
+    run.story.wait(.seconds(120))
+    let unseen = (0..<flagged).map { _ in run.publish() }
+    run.story.lose(session: 2)
+    for message in held + unseen {
+      run.story.get(message, client: 3, redelivered: true)
+      run.story.settle(message, by: 3)
+    }
+    #expect(try (run.judgement(of: .linearizableBag) == .violated) == (flagged > 8))
+  }
+
   // MARK: - Priorities
 
   @Test(arguments: [false, true]) func onlyDeadLettersOfOnePriorityKeepTheirOrder(areEqual: Bool)
@@ -250,8 +269,8 @@ extension BehaviourStory {
   }
 
   /// Cancels the consumer, and subscribes again.
-  fileprivate mutating func cancel() {
+  fileprivate mutating func cancel(prefetch: UInt16 = 5) {
     story.add(.completed(story.begin(.cancel, client: 2, session: 2), .ok(.accepted)))
-    story.consume(prefetch: 5)
+    story.consume(prefetch: prefetch)
   }
 }

@@ -11,7 +11,7 @@ extension BugEvidence {
 
   func failsOnlyAtResubscriptions(_ queue: QueueResult) -> Bool {
     let id = queue.description.id
-    if let source = plan.queues.first(where: { $0.options.deadLetters == id }) {
+    if let source = plan.source(ofDeadLetters: id) {
       return Resubscriptions(of: source.id, in: events).explain(deadLetters: queue)
     }
     return Resubscriptions(of: id, in: events)
@@ -48,7 +48,7 @@ extension BugEvidence {
   /// A dead-letter queue shows what happened in its source.
   func hasStaleSettlements(_ queue: QueueResult) -> Bool {
     let own = queue.description.id
-    let source = plan.queues.first { $0.options.deadLetters == own }?.id ?? own
+    let source = plan.source(ofDeadLetters: own)?.id ?? own
     return StaleSettlements(of: source, in: events).explain(queue)
   }
 
@@ -128,5 +128,11 @@ extension BugEvidence {
     return leaders.count == 1
       && OperatorOutages.outlastMaintenance(
         failures.map(\.to), log: log.filter { $0.node == leaders[0] }.map { ($0.at, $0.line) })
+  }
+}
+
+extension TestPlan {
+  func source(ofDeadLetters id: QueueID) -> QueuePlan? {
+    queues.first { $0.options.deadLetters == id }
   }
 }

@@ -96,13 +96,17 @@ struct Resubscriptions {
       $0.placement == .unaccounted(.notDrained)
     }
     return queue.deciding.filter(queue.violates).allSatisfy { guarantee in
-      let messages = queue.finding(guarantee)?.witnesses.map(\.message) ?? []
+      let witnesses = queue.finding(guarantee)?.witnesses ?? []
+      let messages = witnesses.map(\.message)
       func areAll(in explained: Set<MessageID>) -> Bool {
         !messages.isEmpty && messages.allSatisfy { $0.map(explained.contains) == true }
       }
       switch guarantee {
-      case .flaggedRedelivery, .noResurrection, .exclusiveHold, .queueLimits, .deadLetterOrder:
+      case .flaggedRedelivery, .noResurrection, .exclusiveHold, .queueLimits:
         return areAll(in: repeated)
+      case .deadLetterOrder:
+        // A second copy can overtake any message.
+        return !witnesses.isEmpty && witnesses.allSatisfy(namesRepeatedMessage)
       case .channelOrder: return areAll(in: skipped)
       case .linearizableFIFO, .linearizableBag: return areAll(in: repeated.union(skipped))
       case .eventualDrain, .noOrphans:
@@ -111,6 +115,13 @@ struct Resubscriptions {
       default: return false
       }
     }
+  }
+
+  private func namesRepeatedMessage(_ witness: Witness) -> Bool {
+    witness.message.map(repeated.contains) == true
+      || witness.statement.parts.contains { part in
+        if case .message(let message) = part { repeated.contains(message) } else { false }
+      }
   }
 
   /// The same for the dead-letter queue, which only the second copies can reach.

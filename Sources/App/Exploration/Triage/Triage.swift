@@ -202,9 +202,7 @@ struct Triage {
   ) -> Bool {
     let queues = plan.queues.filter { names.contains($0.name) }
     // What goes wrong in a queue can show in its dead-letter queue.
-    let sources = plan.queues.filter {
-      $0.options.deadLetters.map(queues.map(\.id).contains) == true
-    }
+    let sources = queues.compactMap { plan.source(ofDeadLetters: $0.id) }
     let faults = run.faultCourses.filter { $0.began.map { $0 <= onset } ?? false }.compactMap {
       FaultKind(rawValue: $0.step.name)
     }

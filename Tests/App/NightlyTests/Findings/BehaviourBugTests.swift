@@ -193,6 +193,20 @@ import Testing
     #expect(found.explain(deadLetters: queue) == (number == 0))
   }
 
+  @Test(arguments: [0, 2] as [UInt32])
+  func onlyASecondCopyOvertakesADeadLetter(number: UInt32) throws {
+    var queue = try judge(run(.quorum, "discards: 100, dead-letters: 1"))
+    let place = try #require(queue.findings.firstIndex { $0.guarantee == .deadLetterOrder })
+    queue.findings[place].judgement = .violated
+    queue.findings[place].witnesses = [
+      Witness(
+        message: receipt(1).message, from: .zero, to: .zero,
+        text: "overtaken by \(receipt(number).message)")
+    ]
+    #expect(
+      resubscription(settledAt: nil, then: receipt(0), at: 90).explain(queue) == (number == 0))
+  }
+
   @Test func aResubscriptionExplainsNoLoss() throws {
     var run = try run(.quorum, "resubscriptions: 1, single-active-consumer: 1")
     run.lose(at: 5)
