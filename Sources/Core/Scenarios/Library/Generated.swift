@@ -37,6 +37,7 @@ extension ScenarioLibrary {
     tail: 42s
     steps:
       - {at: 8s..12s, fault: isolate, target: n3}
-      - {after: 10s..14s, fault: heal}
+      # After an optional step, Stoat restarts a node that Mnesia keeps partitioned.
+      - {after: 10s..14s, fault: heal, optional: true}
     """
 }
