@@ -22,6 +22,8 @@ package struct LossLocator {
     var unixMilliseconds: Int?
     /// Whether an ack removed it, or a `basic.get` that needs none.
     var isConsumed = false
+    /// Whether that ack removed more delivered messages than it names, so that some have expired.
+    var mayHaveExpired = false
   }
 
   private let applied: AppliedEntries
@@ -99,10 +101,13 @@ package struct LossLocator {
       let command = cause?.command ?? ""
       // Any command may also expire messages in the backlog.
       let isAcked = command.hasPrefix("{settle") && !dropped.contains(last.index)
+      let named = command.split(separator: "[").last?.split(separator: ",").count ?? 0
+      let removed = removals[last.index]?.first { $0.index == index }?.removed.count ?? 0
       return Dated(
         location: .removed(index: index - 1, by: nodes, command: command),
         unixMilliseconds: cause?.unixMilliseconds,
-        isConsumed: isAcked || command.hasSuffix("{dequeue,settled}}"))
+        isConsumed: isAcked || command.hasSuffix("{dequeue,settled}}"),
+        mayHaveExpired: isAcked && removed > named)
     }
   }
 

@@ -85,16 +85,17 @@ package struct TraceSigns {
     }
   }
 
-  /// Whether the replicas agree that one of these messages is not in the queue.
-  package func lacksAny(of messages: [MessageID], allowing allowed: Removals = []) -> Bool {
-    zip(messages, locator.locateWithTimes(messages, in: queue)).contains { message, found in
+  /// Those of these messages that the replicas agree are not in the queue.
+  package func gone(among messages: [MessageID], allowing allowed: Removals = []) -> [MessageID] {
+    zip(messages, locator.locateWithTimes(messages, in: queue)).filter { message, found in
       switch found?.location {
       case nil, .enqueued?, .partlyApplied?: false
       case .neverApplied?, .ignored?: !allowed.contains(.deletes) && !disputes(message)
+      case .removed? where found?.mayHaveExpired == true && allowed.contains(.drops): false
       case .removed?:
         !allowed.contains(found?.isConsumed == true ? .acks : .drops) && !disputes(message)
       }
-    }
+    }.map(\.0)
   }
 
   /// Whether a message was still in the queue when the replicas diverged, or came later.

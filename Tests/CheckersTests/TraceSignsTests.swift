@@ -44,16 +44,31 @@ import Testing
   @Test func onlyTheAllowedKindOfRemovalIsNoLoss() throws {
     let signs = try signs()
     let lacks = [TraceSigns.Removals.drops, .acks, .deletes].map { allowed in
-      [1, 9].map { signs.lacksAny(of: [MessageID(rawValue: $0)], allowing: allowed) }
+      [1, 9].map { !signs.gone(among: [MessageID(rawValue: $0)], allowing: allowed).isEmpty }
     }
     #expect(lacks == [[true, true], [false, true], [true, false]])
+  }
+
+  /// One ack removes messages 1 and 2, both of which were delivered.
+  @Test(arguments: [("[0]", false), ("[0,1]", true)])
+  func anAckRemovesOnlyAsManyAsItNames(ids: String, areAcked: Bool) throws {
+    let traces = ReplicaTraces(of: [NodeID(1)]) { _ in
+      Self.trace([
+        ("enqueue", 1, "", "1"), ("enqueue", 2, "", "2"), ("other", 3, "", "{settle,7,\(ids)}"),
+        ("other", 4, "1,2", "{noop}"),
+      ])
+    }
+    let signs = try #require(TraceSigns.all(in: traces, of: ["q"])["q"])
+    let id = MessageID(rawValue: 2)
+    #expect(signs.gone(among: [id], allowing: .drops) == (areAcked ? [id] : []))
+    #expect(signs.gone(among: [id]) == [id])
   }
 
   /// Both replicas removed message 1 before they diverged, and neither has message 9.
   @Test(arguments: [(1, true), (3, false), (4, false), (5, false), (9, true)] as [(UInt64, Bool)])
   func aDivergenceDoesNotExplainWhatAllReplicasLack(message: UInt64, isGone: Bool) throws {
     let (signs, id) = (try signs(), MessageID(rawValue: message))
-    #expect(signs.lacksAny(of: [id]) == isGone)
+    #expect(signs.gone(among: [id]) == (isGone ? [id] : []))
     #expect(signs.outlastsAgreement(id) == !isGone)
   }
 }

@@ -67,6 +67,23 @@ extension KnownBug {
       conditions: [.nodeFailureOrBusyLink, .nodeWithoutReplica],
       signs: [.state(.missedDeliveries)]),
     KnownBug(
+      scenario: "lost-deliveries",
+      title: "Deliveries that a channel missed in a failure stay unacked if its consumer cancels",
+      links: [], versions: "seen on 4.3.6", isCauseConfirmed: false,
+      cause: "A channel fetches lost deliveries only when a later one arrives.",
+      symptoms: [.eventualDrain, .noOrphans],
+      conditions: [.nodeFailureOrBusyLink, .nodeWithoutReplica, .resubscriptions],
+      signs: [.cancelledAfterSilence]),
+    KnownBug(
+      scenario: "many-consumers",
+      title: "Replicas of a quorum queue diverge when a channel with many consumer tags closes",
+      links: ["\(server)/issues/14136"], versions: "before 4.1.1; seen on 3.13.7",
+      fixedIn: [4, 1, 1], isCauseConfirmed: false,
+      cause: "Cancelled consumers that hold messages count towards the 32 keys of an ordered map.",
+      symptoms: [.atLeastOnce, .replicasAgree, .flaggedRedelivery, .stateMachineSafety],
+      conditions: [.resubscriptions, .manyConsumers],
+      signs: [.divergenceAtFailure, .disputedMessages]),
+    KnownBug(
       scenario: "unannounced-leader",
       title: "A recent consumer starves if the next leader of its quorum queue has restarted",
       links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
@@ -110,6 +127,13 @@ extension KnownBug {
       cause: "With each answer, it adds the consumer's tag to a set that must not have it yet.",
       symptoms: [.cleanLogs], crashSite: "rabbit_channel:consumer_monitor",
       conditions: [.crashReason("{key_exists,")]),
+    KnownBug(
+      scenario: "repeated-consume-ok",
+      title: "A channel crashes when it answers a consume that a deleted queue has refused",
+      links: [], versions: "seen on 3.13.7", fixedIn: [4, 1], isCauseConfirmed: false,
+      cause: "The channel queues its answer before it asks the queue, and then has no consumer.",
+      symptoms: [.cleanLogs], crashSite: "rabbit_channel:consumer_monitor",
+      conditions: [.crashReason("{badkey,")]),
     KnownBug(
       scenario: "lost-queue-status",
       title: "A channel that misses a quorum queue's status ignores its limit, or gets only nacks",
@@ -202,7 +226,14 @@ extension KnownBug {
         cause: "A new consumer with the same tag numbers its deliveries from 0 again.",
         symptoms: symptoms, conditions: [.nodeFailure, .resubscriptions],
         signs: [.resubscribedDuringFailure])
-      return [resent]
+      let released = KnownBug(
+        scenario: "resent-settlement",
+        title: "Settling a delivery from before a partition and a cancel can \(effect) a message",
+        links: [], versions: "seen on 3.13.7 and 4.2.5", isCauseConfirmed: false,
+        cause: "A new consumer with the same tag numbers its deliveries from 0 again.",
+        symptoms: symptoms, conditions: [.nodeFailure, .resubscriptions],
+        signs: [.settledAfterRelease])
+      return [resent, released]
         + [QueueKind.quorum, .mirrored, .plain].map { type in
           KnownBug(
             scenario: "settle-after-redeclare", queueType: type,

@@ -109,12 +109,18 @@ package struct KnownBug: Hashable, Sendable {
     case staleSettlements
     /// Each wrong message was among the first of a consumer that subscribed again during a failure.
     case resubscribedDuringFailure
+    /// Each wrong message was held by a consumer when that settled a delivery from before a failure
+    /// and a resubscription.
+    case settledAfterRelease
     /// Since a failure, each wrongly answered publisher has got other answers than the rest.
     case missedStatus
     /// After a cancel, a new message overtook the waiting ones.
     case skippedBacklog
     /// Each starved consumer had subscribed just before a node was killed.
     case subscribedBeforeKill
+    /// Each undrained message can have gone to a consumer without a local replica, which received
+    /// nothing from a failure until its cancel.
+    case cancelledAfterSilence
   }
 
   /// What stoat_state.erl recognises in the states of a queue's processes.
@@ -229,7 +235,9 @@ package struct KnownBug: Hashable, Sendable {
 
   /// Whether it can leave clients or messages stuck.
   package var canStall: Bool {
-    canBreakQueue && !crashesOnlyChannel || signs.contains(.lateConfirms)
+    // Wrong nacks stall only publishers, which `progress` covers.
+    if signs.contains(.blockedSinceRemoval) || signs.contains(.missedStatus) { return false }
+    return canBreakQueue && !crashesOnlyChannel || signs.contains(.lateConfirms)
       || symptoms.contains { [.eventualDrain, .progress, .noOrphans].contains($0) }
   }
 

@@ -4,6 +4,7 @@ import Harness
 import Judging
 import Operations
 import RunFiles
+import Workloads
 
 /// The signs of the bugs that need the behaviours of generated workloads.
 extension BugEvidence {
@@ -52,6 +53,11 @@ extension BugEvidence {
     return StaleSettlements(of: source, in: events).explain(queue)
   }
 
+  func hasSettlementsAfterRelease(_ queue: QueueResult) -> Bool {
+    let cause = StaleSettlements.Cause.resubscription(after: effects.only(.failures))
+    return StaleSettlements(of: queue.description.id, in: events, by: cause).explain(queue)
+  }
+
   func hasResentSettlements(_ queue: QueueResult) -> Bool {
     let resent = ResentSettlements(
       of: queue.description.id, in: events, under: effects.only(.failures))
@@ -65,6 +71,26 @@ extension BugEvidence {
 
   func hasReversedBatches(_ queue: QueueResult) -> Bool {
     ReversedBatches(of: queue.description.id, in: events, after: lossyPeriods).explain(queue)
+  }
+
+  func hasSilentSubscriptions(_ queue: QueueResult, isExposed: (NodeID) -> Bool) -> Bool {
+    SilentSubscriptions(
+      of: queue.description.id, in: events, under: lossyPeriods, isExposed: isExposed
+    ).explain(queue)
+  }
+
+  /// How many consumers a quorum queue can have had at once. One that is cancelled stays until it
+  /// has settled its messages, so a client that changes its tag can have several.
+  func consumers(of queue: QueuePlan) -> Int {
+    guard queue.usage?.behaviours.contains(where: { $0.name == "cancels" }) == true else {
+      return (plan.clients ?? []).map(\.description).count {
+        $0.role == .consumer && $0.queue == queue.id
+      }
+    }
+    return events.count { timed in
+      guard case .invoked(let call) = timed.event, case .consume = call.action else { return false }
+      return call.queue == queue.id
+    }
   }
 
   func hasMissedStatus(_ queue: QueueResult) -> Bool {
@@ -110,7 +136,7 @@ extension BugEvidence {
         [.noInternalErrors, .cleanLogs].contains($0)
       }
       && (queue.finding(.noInternalErrors)?.witnesses ?? []).allSatisfy {
-        deletes.explain($0, on: node(of: $0.client), of: queue.description.name)
+        deletes.explain($0, on: node(of: $0), of: queue.description.name)
       }
   }
 

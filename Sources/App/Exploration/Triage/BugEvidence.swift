@@ -42,9 +42,14 @@ final class BugEvidence {
     return judged.run.queues
   }()
 
-  private lazy var queuesWithTracedLoss =
+  /// By the name of their queue, which has no entry without one.
+  private lazy var tracedLosses: [String: [MessageID]] =
     run.queues.allSatisfy { $0.unaccounted == 0 }
-    ? [] : queues.filter(hasTracedLoss).map(\.description.name)
+    ? [:]
+    : queues.reduce(into: [:]) { found, queue in
+      let lost = tracedLoss(of: queue)
+      if !lost.isEmpty { found[queue.description.name] = lost }
+    }
 
   init(_ run: RunResult, plan: TestPlan, in directory: RunDirectory) {
     self.run = run
@@ -76,7 +81,7 @@ final class BugEvidence {
     case .errorsDuringDelete where names.isEmpty: return hasCrashDuringDelete
     default:
       return queues.filter { names.contains($0.description.name) }.contains { queue in
-        var part = queue
+        var part = withTracedLoss(queue)
         part.findings.removeAll { $0.judgement == .violated && !concerns($0.guarantee) }
         return shows(sign, in: part)
       }
@@ -86,15 +91,30 @@ final class BugEvidence {
   /// Whether the traces show that an undelivered message is no longer in one of these queues,
   /// although its replicas agree about it. Without queues, all are meant.
   func hasTracedLoss(in names: [String]) -> Bool {
-    queuesWithTracedLoss.contains { names.isEmpty || names.contains($0) }
+    tracedLosses.keys.contains { names.isEmpty || names.contains($0) }
   }
 
-  private func hasTracedLoss(_ queue: QueueResult) -> Bool {
+  private func tracedLoss(of queue: QueueResult) -> [MessageID] {
     let open = (queue.account?.missing ?? []).filter {
       $0.destination == .own && $0.placement == .unaccounted(.notDrained)
     }.map(\.message)
     let allowed = allowedRemovals(of: queue)
-    return traces?[queue.description.name]?.lacksAny(of: open, allowing: allowed) == true
+    return traces?[queue.description.name]?.gone(among: open, allowing: allowed) ?? []
+  }
+
+  /// A generated queue can stall by one bug and lose messages by another, whose sign must then
+  /// account for what the traces show to be gone.
+  private func withTracedLoss(_ queue: QueueResult) -> QueueResult {
+    guard run.hasBehaviours, let lost = tracedLosses[queue.description.name],
+      let place = queue.findings.firstIndex(where: { $0.guarantee == .atLeastOnce })
+    else { return queue }
+    var queue = queue
+    if queue.findings[place].judgement != .violated { queue.findings[place].witnesses = [] }
+    queue.findings[place].judgement = .violated
+    queue.findings[place].witnesses += lost.map {
+      Witness(message: $0, from: .never, to: .never, text: "")
+    }
+    return queue
   }
 
   /// A queue that was not drained has no account of what it dropped.
@@ -139,7 +159,7 @@ final class BugEvidence {
   func internalErrors(in names: [String]) -> [(node: NodeID, at: Instant)] {
     queues.filter { names.contains($0.description.name) }
       .flatMap { $0.finding(.noInternalErrors)?.witnesses ?? [] }
-      .compactMap { witness in node(of: witness.client).map { ($0, witness.to) } }
+      .compactMap { witness in node(of: witness).map { ($0, witness.to) } }
   }
 
   private func shows(_ sign: KnownBug.Sign, in queue: QueueResult) -> Bool {
@@ -205,6 +225,9 @@ final class BugEvidence {
     case .missedStatus: return hasMissedStatus(queue)
     case .skippedBacklog: return hasSkippedBacklog(queue)
     case .subscribedBeforeKill: return hasRecentSubscriptions(queue)
+    case .cancelledAfterSilence:
+      return hasSilentSubscriptions(queue) { trace?.hasReplica(on: $0) == false }
+    case .settledAfterRelease: return hasSettlementsAfterRelease(queue)
     case .reversedBatches: return hasReversedBatches(queue)
     case .downSinceMaintenance: return isDownSinceMaintenance(queue)
     case .logged, .partitionAtReset, .partitionAfterPause: return shows(sign, in: []) { _ in true }
@@ -242,12 +265,23 @@ final class BugEvidence {
 
   private func firstLine(with text: String) -> Instant? { log.first { $0.line.contains(text) }?.at }
 
-  func node(of client: ClientID?) -> NodeID? {
+  /// A client that fails over leaves the node of its plan, so its session counts if it is named.
+  func node(of witness: Witness) -> NodeID? {
+    for case .session(_, let owner?) in witness.statement.parts { return owner.node }
+    return node(of: witness.client)
+  }
+
+  private func node(of client: ClientID?) -> NodeID? {
     plan.clients?.map(\.description).first { $0.id == client }?.node
   }
 }
 
 extension QueueResult {
+  /// The confirmed messages that were not delivered, and that a failed drain can have left behind.
+  var undrainedMessages: [MessageID] {
+    (account?.missing ?? []).filter { $0.placement == .unaccounted(.notDrained) }.map(\.message)
+  }
+
   /// Such an ack explains other violations only if a leader then lacked committed entries.
   var failedByOutdatedAck: Bool {
     let found = finding(.stateMachineSafety)?.witnesses.map(\.raftFailure) ?? []

@@ -16,7 +16,7 @@ struct KnownMatch: Hashable, Sendable {
   /// The part of the finding that none of them explains.
   private var unexplained: String?
   /// The bugs that fit its symptom, version and faults, whether or not it has their signs.
-  let leads: [KnownBug]
+  private(set) var leads: [KnownBug]
 
   /// `holds` says whether the run met a condition at any time, and `explains` whether it has the
   /// evidence of a bug. If `isCombined`, each violated guarantee may have a bug of its own.
@@ -37,7 +37,8 @@ struct KnownMatch: Hashable, Sendable {
       return fitsType
         && (bug.symptoms + bug.consequences).contains { symptom in
           finding.symptom.guarantee == symptom.rawValue
-            || ((finding.isOnlyStall || isCombined) && finding.others.contains(symptom.rawValue))
+            || (finding.isOnlyStall && finding.others.contains(symptom.rawValue))
+            || (isCombined && finding.signatures.contains { $0.guarantee == symptom.rawValue })
         }
     }
     func rank(_ bug: KnownBug) -> Int {
@@ -86,6 +87,11 @@ struct KnownMatch: Hashable, Sendable {
 
   /// Whether known bugs explain all of the finding.
   var isComplete: Bool { !bugs.isEmpty && unexplained == nil }
+
+  /// Puts first the leads that have evidence, although they do not explain all of the finding.
+  mutating func preferLeads(where hasEvidence: (KnownBug) -> Bool) {
+    leads = (bugs + leads.filter(hasEvidence) + leads).uniqued()
+  }
 
   /// A finding of several queues is known only if each of them is, possibly by another bug.
   mutating func divide(among queues: [(name: String, match: KnownMatch)]) {

@@ -29,8 +29,11 @@ struct ResentSettlements {
           consumes[call.operation] = (call.client, timed.at)
         }
       case .completed(let operation, .ok):
-        guard let (client, since) = consumes.removeValue(forKey: operation),
-          timed.at - since >= Self.resending, failures.occur(from: since, to: timed.at)
+        guard let (client, since) = consumes.removeValue(forKey: operation) else { continue }
+        // A failure that began earlier did not affect a consume that was answered soon.
+        let isSlow = timed.at - since >= Self.resending
+        guard
+          failures.during(from: since, to: timed.at).contains(where: { isSlow || $0.from >= since })
         else { continue }
         exposedUntil[client] = timed.at + Self.resending
       case .delivered(let delivery) where delivery.queue == queue:

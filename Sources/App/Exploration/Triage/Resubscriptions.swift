@@ -92,9 +92,7 @@ struct Resubscriptions {
   /// Whether every violation of a queue is about one of these messages. `hasSkippedFirst` says that
   /// the saved state shows a consumer whose channel dropped its first delivery.
   func explain(_ queue: QueueResult, hasSkippedFirst: Bool = false) -> Bool {
-    let missing = (queue.account?.missing ?? []).filter {
-      $0.placement == .unaccounted(.notDrained)
-    }
+    let missing = queue.undrainedMessages
     return queue.deciding.filter(queue.violates).allSatisfy { guarantee in
       let witnesses = queue.finding(guarantee)?.witnesses ?? []
       let messages = witnesses.map(\.message)
@@ -111,7 +109,7 @@ struct Resubscriptions {
       case .linearizableFIFO, .linearizableBag: return areAll(in: repeated.union(skipped))
       case .eventualDrain, .noOrphans:
         return hasSkippedFirst
-          || !missing.isEmpty && missing.allSatisfy { skipped.contains($0.message) }
+          || !missing.isEmpty && missing.allSatisfy(skipped.contains)
       default: return false
       }
     }

@@ -13,6 +13,7 @@ struct Triage {
   private static let clockSkew = Duration.seconds(2)
   /// With so many crashes of one node, the history may lack further ones.
   private static let manyCrashes = 20
+  private static let loss = Guarantee.atLeastOnce.rawValue
 
   private let run: RunResult
   private let plan: TestPlan
@@ -35,6 +36,12 @@ struct Triage {
       matched.hasErrorWithoutCrash = hasErrorWithoutCrash(matched)
       var known = match(matched, in: finding.queues)
       known.divide(among: finding.queues.map { ($0, match(part(of: matched, in: $0), in: [$0])) })
+      if !known.isComplete {
+        known.preferLeads { bug in
+          !bug.signs.isEmpty
+            && bug.signs.allSatisfy { evidence.shows($0, in: finding.queues) { _ in true } }
+        }
+      }
       matched.known = known
       return matched
     }
@@ -51,6 +58,9 @@ struct Triage {
     if !violated.contains(own.signature.guarantee), !own.others.isEmpty {
       own.signature.guarantee = own.others.removeFirst()
     }
+    if evidence.hasTracedLoss(in: [name]), !violated.contains(Self.loss) {
+      own.others.append(Self.loss)
+    }
     own.hasErrorWithoutCrash = hasErrorWithoutCrash(own)
     return own
   }
@@ -59,6 +69,8 @@ struct Triage {
   /// generated queue can meet several, so there each has to account only for its own symptoms.
   private func match(_ finding: TrialFinding, in queues: [String]) -> KnownMatch {
     let isCombined = run.hasBehaviours
+    let countsTracedLoss =
+      isCombined && queues.count == 1 && finding.signatures.contains { $0.guarantee == Self.loss }
     return KnownMatch(finding, version: run.identity.systemVersion, isCombined: isCombined) {
       holds($0, for: queues, crash: finding.crash, by: .never)
     } explains: { bug in
@@ -73,7 +85,8 @@ struct Triage {
         && (!concerns(.progress) || allStalls(of: queues).allSatisfy(bug.mayCause))
         && (bug.canBreakQueue || bug.signs.contains(.mixedSettlements)
           || !evidence.hidesLoss(in: queues))
-        && !evidence.hasTracedLoss(in: queues)
+        && (!evidence.hasTracedLoss(in: queues)
+          || countsTracedLoss && !(concerns(.atLeastOnce) && bug.signs.isEmpty))
         && !(bug.symptoms.contains(.atLeastOnce) && !bug.canBreakQueue
           && evidence.hasReordering(in: queues))
     }
@@ -230,9 +243,7 @@ struct Triage {
     case .pauseMinority:
       return plan.cluster.partitionHandling == .pauseMinority && run.metadataStore != .khepri
     case .singleActiveConsumer: return (queues + sources).contains { $0.deliversToOneConsumer }
-    case .manyConsumers:
-      let consumers = (plan.clients ?? []).map(\.description).filter { $0.role == .consumer }
-      return queues.contains { queue in consumers.count { $0.queue == queue.id } > 32 }
+    case .manyConsumers: return queues.contains { evidence.consumers(of: $0) > 32 }
     case .nodeWithoutReplica:
       return faults.contains(.removeMember)
         || queues.allSatisfy { $0.groupSize > 0 && $0.groupSize < plan.cluster.nodes }

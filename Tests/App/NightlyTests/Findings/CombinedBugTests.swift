@@ -151,29 +151,90 @@ import Testing
   func aResentSettlementNeedsAResubscriptionDuringAFailure(
     start: Int, cancels: Bool, exposed: [UInt32]
   ) throws {
-    let steps = "[{at: 10s, fault: kill, target: n1}, {after: 1s, fault: start, target: n1}]"
-    let run = try EditedRun(.quorum, "tail: 10s\nsteps: " + steps)
-    let effects = try #require(try run.result().run.timeline.effects)
-    let (client, session) = (ClientID(0), SessionID(0))
-    let calls = [cancels ? Action.cancel : .get, .consume(prefetch: 1)].enumerated().map {
-      Event.invoked(
-        Invocation(
-          operation: OperationID(UInt32($0)), client: client, queue: Self.queue, action: $1))
-    }
-    func delivery(_ number: UInt32) -> Event {
-      let receipt = Receipt(
-        session: session, tag: 1, message: MessageID(client: ClientID(9), sequence: number),
-        redelivered: false)
-      return .delivered(Delivery(queue: Self.queue, receipt: receipt))
-    }
+    let (run, effects) = try killAtTenSeconds()
     let events: [(Int, Event)] = [
-      (0, .sessionOpened(SessionOpening(session: session, client: client, node: NodeID(3)))),
-      (start, calls[0]), (start, calls[1]), (start + 2, .completed(OperationID(1), .ok(.accepted))),
-      (start + 2, delivery(0)), (start + 5, delivery(1)),
+      (0, Self.opening), (start, Self.call(0, cancels ? .cancel : .get)),
+      (start, Self.call(1, .consume(prefetch: 1))),
+      (start + 2, .completed(OperationID(1), .ok(.accepted))),
+      (start + 2, Self.delivery(0)), (start + 5, Self.delivery(1)),
     ]
     let timed = events.map { TimedEvent(at: run.time($0), $1) }
     let found = ResentSettlements(of: Self.queue, in: timed, under: effects)
     #expect(found.messages.map(\.sequence) == exposed)
+  }
+
+  /// A node is killed at 10 s, and the consume is answered within half a second.
+  @Test(arguments: [(9_800, true), (10_200, false)])
+  func aQuickConsumeMeetsOnlyAFailureThatBeginsMeanwhile(start: Int, isExposed: Bool) throws {
+    let (run, effects) = try killAtTenSeconds()
+    let steps: [(Int, Event)] = [
+      (0, Self.opening), (start, Self.call(0, .cancel)),
+      (start, Self.call(1, .consume(prefetch: 1))),
+      (start + 500, .completed(OperationID(1), .ok(.accepted))), (start + 500, Self.delivery(0)),
+    ]
+    let events = steps.map { TimedEvent(at: run.time(0) + .milliseconds($0), $1) }
+    let found = ResentSettlements(of: Self.queue, in: events, under: effects)
+    #expect(found.messages.isEmpty == !isExposed)
+  }
+
+  /// A node is killed at 10 s. Messages 0 to 3 are published at 1, 4, 9 and 70 s. The consumer's
+  /// last delivery is message 1.
+  @Test(
+    arguments: [(5, 12, true, [1, 2]), (5, 12, false, []), (5, 8, true, []), (60, 61, true, [])]
+      as [(Int, Int, Bool, [UInt32])])
+  func aCancelStrandsOnlyWhatAFailureKeptFromItsConsumer(
+    delivered: Int, cancelled: Int, isExposed: Bool, stranded: [UInt32]
+  ) throws {
+    let (run, effects) = try killAtTenSeconds()
+    let publishes = [1, 4, 9, 70].enumerated().map { number, second in
+      (second, Self.call(UInt32(2 + number), .publish(Self.message(UInt32(number)))))
+    }
+    let steps: [(Int, Event)] = [
+      (0, Self.opening), (2, Self.call(0, .consume(prefetch: 1))), (delivered, Self.delivery(1)),
+      (cancelled, Self.call(1, .cancel)), (cancelled, .completed(OperationID(1), .ok(.accepted))),
+    ]
+    let events = (steps + publishes).sorted { $0.0 < $1.0 }.map { TimedEvent(at: run.time($0), $1) }
+    let found = SilentSubscriptions(of: Self.queue, in: events, under: effects) { _ in isExposed }
+    #expect(found.messages.map(\.sequence).sorted() == stranded)
+  }
+
+  /// A node is killed at 10 s. The consumer receives message 0, subscribes again, receives message
+  /// 1, and acks 0.
+  @Test(arguments: [(9, true, [1]), (9, false, []), (60, true, [])] as [(Int, Bool, [UInt32])])
+  func aLateAckReachesANewSubscriptionOnlyAfterARelease(
+    start: Int, isDeliveredAgain: Bool, affected: [UInt32]
+  ) throws {
+    let (run, effects) = try killAtTenSeconds()
+    let ack = Settlement(session: SessionID(0), tag: 1, multiple: false, kind: .ack)
+    let steps: [Event] = [
+      Self.opening, Self.call(0, .consume(prefetch: 1)), Self.delivery(0),
+      Self.delivery(isDeliveredAgain ? 0 : 2, to: 1), Self.call(1, .cancel),
+      Self.call(2, .consume(prefetch: 1)), .completed(OperationID(2), .ok(.accepted)),
+      Self.delivery(1, tag: 2), .settled(ack),
+    ]
+    let events = steps.enumerated().map { TimedEvent(at: run.time(start - 2 + $0), $1) }
+    let found = StaleSettlements(of: Self.queue, in: events, by: .resubscription(after: effects))
+    #expect(found.messages.map(\.sequence) == affected)
+  }
+
+  @Test func aStallBesideALossNeedsABugThatLoses() {
+    let stall: KnownBug.Sign = .state(.abandonedConsumer)
+    #expect(!match([.eventualDrain, .atLeastOnce], signs: [stall]).isComplete)
+    #expect(
+      match([.eventualDrain, .atLeastOnce], signs: [stall, .settledAfterRelease]).isComplete)
+  }
+
+  @Test func wrongNacksExplainNoFailedDrain() {
+    #expect(match([.queueLimits, .progress], signs: [.missedStatus]).isComplete)
+    #expect(!match([.queueLimits, .eventualDrain], signs: [.missedStatus]).isComplete)
+  }
+
+  @Test func aLeadWithEvidenceComesFirst() {
+    var found = match([.eventualDrain], signs: [])
+    #expect(found.leads.first?.scenario != "cancelled-consumer")
+    found.preferLeads { $0.signs == [.state(.abandonedConsumer)] }
+    #expect(found.leads.first?.scenario == "cancelled-consumer")
+    #expect(!found.isComplete)
   }
 
   /// The fault is at 20 s. Consumer 0 subscribes at these times.
@@ -220,5 +281,31 @@ import Testing
     let queue = try run.result().run.queues[0]
     try #require(queue.violates(.atLeastOnce))
     #expect(!settlements.explain(queue))
+  }
+}
+
+extension CombinedBugTests {
+  private static let opening = Event.sessionOpened(
+    SessionOpening(session: SessionID(0), client: ClientID(0), node: NodeID(3)))
+
+  private static func call(_ number: UInt32, _ action: Action) -> Event {
+    .invoked(
+      Invocation(operation: OperationID(number), client: ClientID(0), queue: queue, action: action))
+  }
+
+  private static func message(_ number: UInt32) -> MessageID {
+    MessageID(client: ClientID(9), sequence: number)
+  }
+
+  private static func delivery(_ number: UInt32, to session: UInt32 = 0, tag: UInt64 = 1) -> Event {
+    let receipt = Receipt(
+      session: SessionID(session), tag: tag, message: message(number), redelivered: false)
+    return .delivered(Delivery(queue: queue, receipt: receipt))
+  }
+
+  private func killAtTenSeconds() throws -> (EditedRun, FaultEffects) {
+    let steps = "[{at: 10s, fault: kill, target: n1}, {after: 1s, fault: start, target: n1}]"
+    let run = try EditedRun(.quorum, "tail: 10s\nsteps: " + steps)
+    return (run, try #require(try run.result().run.timeline.effects))
   }
 }
