@@ -114,6 +114,14 @@ extension KnownBug {
       symptoms: [.progress, .eventualDrain, .noOrphans], conditions: [.redeclares],
       signs: [.state(.forgottenConsumer)]),
     KnownBug(
+      scenario: "forgotten-consumer",
+      title: "The first deliveries of a queue that is declared again at once stay unacked",
+      links: [], versions: "seen on 3.13.7", fixedIn: [4], isCauseConfirmed: false,
+      cause: "The channel ignores the new queue's deliveries until its client subscribes again.",
+      symptoms: [.progress, .eventualDrain, .noOrphans],
+      conditions: [.redeclares, .resubscriptions],
+      signs: [.state(.firstDeliveryUnacked), .uncancelledAtDelete]),
+    KnownBug(
       scenario: "repeated-consume-ok",
       title:
         "A consume or cancel is answered twice if a member of its quorum queue stops meanwhile",
@@ -141,6 +149,7 @@ extension KnownBug {
       cause: "The queue says once that it is full or has room, in a message that can be lost.",
       symptoms: [.queueLimits, .progress], conditions: [.nodeFailureOrBusyLink],
       signs: [.missedStatus]),
+    restartDropsHead(.plain), restartDropsHead(.mirrored),
     cancelLeavesBacklog(.plain), cancelLeavesBacklog(.mirrored),
     KnownBug(
       scenario: "cancel-leaves-backlog", queueType: .mirrored,
@@ -291,6 +300,16 @@ extension KnownBug {
 
   /// Every bug that triage can match.
   package static let labelled = all + foundBySearch + foundByBehaviours
+
+  private static func restartDropsHead(_ type: QueueKind) -> KnownBug {
+    KnownBug(
+      scenario: "restart-drops-head", queueType: type,
+      title: "A classic queue with reject-publish drops messages at a restart or a failover",
+      links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
+      cause: "A new queue process enforces its limit before it reads its overflow setting.",
+      symptoms: [.atLeastOnce, .queueLimits], conditions: [.queueRestart], signs: [.overfullRestart]
+    )
+  }
 
   private static func cancelLeavesBacklog(_ type: QueueKind) -> KnownBug {
     KnownBug(

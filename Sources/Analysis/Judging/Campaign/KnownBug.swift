@@ -121,6 +121,10 @@ package struct KnownBug: Hashable, Sendable {
     /// Each undrained message can have gone to a consumer without a local replica, which received
     /// nothing from a failure until its cancel.
     case cancelledAfterSilence
+    /// The last delete of the queue did not cancel a consumer.
+    case uncancelledAtDelete
+    /// Each lost message was among the oldest of a queue that restarted above its limit.
+    case overfullRestart
   }
 
   /// What stoat_state.erl recognises in the states of a queue's processes.

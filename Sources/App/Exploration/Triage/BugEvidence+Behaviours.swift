@@ -93,6 +93,22 @@ extension BugEvidence {
     }
   }
 
+  func hasUncancelledConsumers(_ queue: QueueResult) -> Bool {
+    !UncancelledConsumers(of: queue.description.id, in: events).sessions.isEmpty
+  }
+
+  func hasOverfullRestart(_ queue: QueueResult) -> Bool {
+    let id = queue.description.id
+    guard let policy = plan.queues.first(where: { $0.id == id })?.dropPolicy,
+      policy.rejectsPublishes
+    else { return false }
+    // One message can reach a limit in bytes.
+    let limit = policy.maxLengthBytes == nil ? max(1, policy.maxLength ?? 1) : 1
+    let restarts = OverfullRestarts(
+      of: id, limit: limit, in: events, under: effects.only(.failures))
+    return queue.hasViolations(onlyOf: restarts.messages)
+  }
+
   func hasMissedStatus(_ queue: QueueResult) -> Bool {
     MissedStatuses(of: queue.description.id, in: events, after: lossyPeriods).explain(queue)
   }

@@ -227,6 +227,8 @@ final class BugEvidence {
     case .subscribedBeforeKill: return hasRecentSubscriptions(queue)
     case .cancelledAfterSilence:
       return hasSilentSubscriptions(queue) { trace?.hasReplica(on: $0) == false }
+    case .uncancelledAtDelete: return hasUncancelledConsumers(queue)
+    case .overfullRestart: return hasOverfullRestart(queue)
     case .settledAfterRelease: return hasSettlementsAfterRelease(queue)
     case .reversedBatches: return hasReversedBatches(queue)
     case .downSinceMaintenance: return isDownSinceMaintenance(queue)

@@ -11,6 +11,7 @@ struct DeleteErrors {
   private static let goneInCrashes = [
     "{register_enqueuer,", "{rabbit_quorum_queue,consume,", "{case_clause,{error,noproc}}",
     "{case_clause,{error,shutdown}}", "{case_clause,{error,{shutdown,delete}}}",
+    "{rabbit_channel,consumer_monitor,",
   ]
   private static let clockSkew = Duration.seconds(2)
 

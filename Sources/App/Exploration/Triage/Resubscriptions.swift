@@ -107,6 +107,8 @@ struct Resubscriptions {
         return !witnesses.isEmpty && witnesses.allSatisfy(namesRepeatedMessage)
       case .channelOrder: return areAll(in: skipped)
       case .linearizableFIFO, .linearizableBag: return areAll(in: repeated.union(skipped))
+      // Such deliveries can use up the prefetch of the one active consumer.
+      case .progress: return hasSkippedFirst
       case .eventualDrain, .noOrphans:
         return hasSkippedFirst
           || !missing.isEmpty && missing.allSatisfy(skipped.contains)

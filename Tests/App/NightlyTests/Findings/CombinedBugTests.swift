@@ -217,6 +217,50 @@ import Testing
     #expect(found.messages.map(\.sequence) == affected)
   }
 
+  enum Reaction: CaseIterable {
+    case none, resubscribes, closesLater
+    case hadCancelled, closes, consumes, recordsCancel
+  }
+
+  /// The queue is deleted at 5 s.
+  @Test(arguments: Reaction.allCases)
+  func onlyASubscriptionThatOutlastsADeleteIsForgotten(reaction: Reaction) {
+    let (cancel, consume) = (Self.call(1, .cancel), Self.call(2, .consume(prefetch: 1)))
+    let close = Event.sessionLost(SessionID(0), reason: "closed")
+    var steps = [(0, Self.opening), (1, Self.call(0, .consume(prefetch: 1)))]
+    for stage in [ChurnOperation.Stage.invoke, .ok] {
+      let delete = BrokerEvent(.delete, number: 0, stage: stage, on: NodeID(1), of: Self.queue)
+      steps.append((5, .broker(delete)))
+    }
+    switch reaction {
+    case .none: break
+    case .resubscribes: steps += [(6, cancel), (6, consume)]
+    case .closesLater: steps.append((9, close))
+    case .hadCancelled: steps.insert((2, cancel), at: 2)
+    case .closes: steps.append((5, close))
+    case .consumes: steps.append((6, consume))
+    case .recordsCancel:
+      steps += [(5, cancel), (5, .completed(OperationID(1), .fail(.notWritten)))]
+    }
+    let events = steps.map { TimedEvent(at: .zero + .seconds($0), $1) }
+    let isForgotten = [.none, .resubscribes, .closesLater].contains(reaction)
+    #expect(UncancelledConsumers(of: Self.queue, in: events).sessions.isEmpty == !isForgotten)
+  }
+
+  /// A node is killed at 10 s. Messages 0 to 4 are published at 1, 3, 5, 7 and 20 s, and only 1 and
+  /// 2 are delivered afterwards.
+  @Test(arguments: [(2, [0]), (3, [])] as [(Int, [UInt32])])
+  func aRestartDropsOnlyTheOldestOfAFullQueue(limit: Int, dropped: [UInt32]) throws {
+    let (run, effects) = try killAtTenSeconds()
+    let publishes = [1, 3, 5, 7, 20].enumerated().map { number, second in
+      (second, Self.call(UInt32(number), .publish(Self.message(UInt32(number)))))
+    }
+    let steps = publishes + [(21, Self.delivery(1)), (21, Self.delivery(2))]
+    let events = steps.map { TimedEvent(at: run.time($0), $1) }
+    let found = OverfullRestarts(of: Self.queue, limit: limit, in: events, under: effects)
+    #expect(found.messages.map(\.sequence).sorted() == dropped)
+  }
+
   @Test func aStallBesideALossNeedsABugThatLoses() {
     let stall: KnownBug.Sign = .state(.abandonedConsumer)
     #expect(!match([.eventualDrain, .atLeastOnce], signs: [stall]).isComplete)
