@@ -149,6 +149,14 @@ extension KnownBug {
       cause: "The queue says once that it is full or has room, in a message that can be lost.",
       symptoms: [.queueLimits, .progress], conditions: [.nodeFailureOrBusyLink],
       signs: [.missedStatus]),
+    KnownBug(
+      scenario: "missed-cancel",
+      title: "A consumer is never cancelled if its quorum queue is deleted during a failure",
+      links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
+      cause: "Only the queue's leader tells channels of its end, and a forced delete bypasses it.",
+      symptoms: [.progress], conditions: [.redeclares, .nodeFailure],
+      signs: [.starvedSinceDelete, .deleteDuringFailure]),
+    mixedAfterDelete(.plain), mixedAfterDelete(.mirrored),
     restartDropsHead(.plain), restartDropsHead(.mirrored),
     cancelLeavesBacklog(.plain), cancelLeavesBacklog(.mirrored),
     KnownBug(
@@ -300,6 +308,16 @@ extension KnownBug {
 
   /// Every bug that triage can match.
   package static let labelled = all + foundBySearch + foundByBehaviours
+
+  private static func mixedAfterDelete(_ type: QueueKind) -> KnownBug {
+    KnownBug(
+      scenario: "settle-after-redeclare", queueType: type,
+      title: "A multiple ack across a delete leaves messages unacked, and starves its consumer",
+      links: [], versions: "seen on 3.13.7", isCauseConfirmed: false,
+      cause: "The new queue stops returning credit at the first tag of the old one.",
+      symptoms: [.progress, .eventualDrain, .noOrphans], conditions: [.redeclares],
+      signs: [.mixedAfterDelete])
+  }
 
   private static func restartDropsHead(_ type: QueueKind) -> KnownBug {
     KnownBug(

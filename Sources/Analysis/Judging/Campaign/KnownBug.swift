@@ -123,6 +123,12 @@ package struct KnownBug: Hashable, Sendable {
     case cancelledAfterSilence
     /// The last delete of the queue did not cancel a consumer.
     case uncancelledAtDelete
+    /// It cancelled none of the starved consumers.
+    case starvedSinceDelete
+    /// A delete of the queue met a failure.
+    case deleteDuringFailure
+    /// One settlement of each starved consumer covered deliveries from before and after a delete.
+    case mixedAfterDelete
     /// Each lost message was among the oldest of a queue that restarted above its limit.
     case overfullRestart
   }

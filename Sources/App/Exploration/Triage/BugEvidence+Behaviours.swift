@@ -93,8 +93,21 @@ extension BugEvidence {
     }
   }
 
-  func hasUncancelledConsumers(_ queue: QueueResult) -> Bool {
-    !UncancelledConsumers(of: queue.description.id, in: events).sessions.isEmpty
+  func uncancelledConsumers(of queue: QueueResult) -> UncancelledConsumers {
+    UncancelledConsumers(of: queue.description.id, in: events)
+  }
+
+  func hasMixedAfterDelete(_ queue: QueueResult) -> Bool {
+    let mixed = StaleSettlements(of: queue.description.id, in: events).mixed
+    let stalls = queue.finding(.progress)?.witnesses ?? []
+    return !mixed.isEmpty && stalls.allSatisfy { $0.client.map(mixed.contains) == true }
+  }
+
+  func hasDeleteDuringFailure(_ queue: QueueResult) -> Bool {
+    let failures = effects.only([.nodeStopped, .linkCut, .unrecordedCut, .processCrashed])
+    return OperatorOutages.deletes(of: queue.description.id, in: events).contains {
+      failures.occur(from: $0.lowerBound, to: $0.upperBound)
+    }
   }
 
   func hasOverfullRestart(_ queue: QueueResult) -> Bool {

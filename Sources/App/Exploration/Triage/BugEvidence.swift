@@ -227,7 +227,11 @@ final class BugEvidence {
     case .subscribedBeforeKill: return hasRecentSubscriptions(queue)
     case .cancelledAfterSilence:
       return hasSilentSubscriptions(queue) { trace?.hasReplica(on: $0) == false }
-    case .uncancelledAtDelete: return hasUncancelledConsumers(queue)
+    case .uncancelledAtDelete: return !uncancelledConsumers(of: queue).sessions.isEmpty
+    case .starvedSinceDelete:
+      return uncancelledConsumers(of: queue).explain(witnesses(of: .progress))
+    case .mixedAfterDelete: return hasMixedAfterDelete(queue)
+    case .deleteDuringFailure: return hasDeleteDuringFailure(queue)
     case .overfullRestart: return hasOverfullRestart(queue)
     case .settledAfterRelease: return hasSettlementsAfterRelease(queue)
     case .reversedBatches: return hasReversedBatches(queue)

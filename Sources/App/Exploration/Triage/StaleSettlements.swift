@@ -19,6 +19,8 @@ struct StaleSettlements {
 
   /// The later messages that the channel held, or was about to receive, at such a settlement.
   private(set) var messages: Set<MessageID> = []
+  /// The clients of which one such settlement also covered a later delivery.
+  private(set) var mixed: Set<ClientID> = []
 
   init(of queue: QueueID, in events: [TimedEvent], by cause: Cause = .delete) {
     var clients: Set<ClientID> = []
@@ -59,7 +61,13 @@ struct StaleSettlements {
           $0.at < restart && settlement.covers($0.receipt.tag) && isVoid($0.receipt)
         }) {
           staleAt[settlement.session] = timed.at
-          messages.formUnion(own.filter { restart <= $0.at }.map(\.receipt.message))
+          let later = own.filter { restart <= $0.at }.map(\.receipt)
+          messages.formUnion(later.map(\.message))
+          if later.contains(where: { settlement.covers($0.tag) }),
+            let owner = owners[settlement.session]
+          {
+            mixed.insert(owner)
+          }
         }
         held[settlement.session] = own.filter { !settlement.covers($0.receipt.tag) }
       default:

@@ -1,0 +1,172 @@
+import Environment
+import Harness
+import Judging
+import Operations
+import Testing
+
+@testable import Exploration
+
+/// The signs that follow one consumer through a failure or a delete.
+@Suite struct SubscriptionSignTests {
+  private static let queue = QueueID(0)
+
+  /// A node is killed at 10 s. The consumer receives message 0 with the answer, and 1 much later.
+  @Test(arguments: [(9, true, [0]), (9, false, []), (1, true, [])] as [(Int, Bool, [UInt32])])
+  func aResentSettlementNeedsAResubscriptionDuringAFailure(
+    start: Int, cancels: Bool, exposed: [UInt32]
+  ) throws {
+    let (run, effects) = try killAtTenSeconds()
+    let events: [(Int, Event)] = [
+      (0, Self.opening), (start, Self.call(0, cancels ? .cancel : .get)),
+      (start, Self.call(1, .consume(prefetch: 1))),
+      (start + 2, .completed(OperationID(1), .ok(.accepted))),
+      (start + 2, Self.delivery(0)), (start + 5, Self.delivery(1)),
+    ]
+    let timed = events.map { TimedEvent(at: run.time($0), $1) }
+    let found = ResentSettlements(of: Self.queue, in: timed, under: effects)
+    #expect(found.messages.map(\.sequence) == exposed)
+  }
+
+  /// A node is killed at 10 s, and the consume is answered within half a second.
+  @Test(arguments: [(9_800, true), (10_200, false)])
+  func aQuickConsumeMeetsOnlyAFailureThatBeginsMeanwhile(start: Int, isExposed: Bool) throws {
+    let (run, effects) = try killAtTenSeconds()
+    let steps: [(Int, Event)] = [
+      (0, Self.opening), (start, Self.call(0, .cancel)),
+      (start, Self.call(1, .consume(prefetch: 1))),
+      (start + 500, .completed(OperationID(1), .ok(.accepted))), (start + 500, Self.delivery(0)),
+    ]
+    let events = steps.map { TimedEvent(at: run.time(0) + .milliseconds($0), $1) }
+    let found = ResentSettlements(of: Self.queue, in: events, under: effects)
+    #expect(found.messages.isEmpty == !isExposed)
+  }
+
+  /// A node is killed at 10 s. Messages 0 to 3 are published at 1, 4, 9 and 70 s. The consumer's
+  /// last delivery is message 1.
+  @Test(
+    arguments: [(5, 12, true, [1, 2]), (5, 12, false, []), (5, 8, true, []), (60, 61, true, [])]
+      as [(Int, Int, Bool, [UInt32])])
+  func aCancelStrandsOnlyWhatAFailureKeptFromItsConsumer(
+    delivered: Int, cancelled: Int, isExposed: Bool, stranded: [UInt32]
+  ) throws {
+    let (run, effects) = try killAtTenSeconds()
+    let publishes = [1, 4, 9, 70].enumerated().map { number, second in
+      (second, Self.call(UInt32(2 + number), .publish(Self.message(UInt32(number)))))
+    }
+    let steps: [(Int, Event)] = [
+      (0, Self.opening), (2, Self.call(0, .consume(prefetch: 1))), (delivered, Self.delivery(1)),
+      (cancelled, Self.call(1, .cancel)), (cancelled, .completed(OperationID(1), .ok(.accepted))),
+    ]
+    let events = (steps + publishes).sorted { $0.0 < $1.0 }.map { TimedEvent(at: run.time($0), $1) }
+    let found = SilentSubscriptions(of: Self.queue, in: events, under: effects) { _ in isExposed }
+    #expect(found.messages.map(\.sequence).sorted() == stranded)
+  }
+
+  /// A node is killed at 10 s. The consumer receives message 0, subscribes again, receives message
+  /// 1, and acks 0.
+  @Test(arguments: [(9, true, [1]), (9, false, []), (60, true, [])] as [(Int, Bool, [UInt32])])
+  func aLateAckReachesANewSubscriptionOnlyAfterARelease(
+    start: Int, isDeliveredAgain: Bool, affected: [UInt32]
+  ) throws {
+    let (run, effects) = try killAtTenSeconds()
+    let ack = Settlement(session: SessionID(0), tag: 1, multiple: false, kind: .ack)
+    let steps: [Event] = [
+      Self.opening, Self.call(0, .consume(prefetch: 1)), Self.delivery(0),
+      Self.delivery(isDeliveredAgain ? 0 : 2, to: 1), Self.call(1, .cancel),
+      Self.call(2, .consume(prefetch: 1)), .completed(OperationID(2), .ok(.accepted)),
+      Self.delivery(1, tag: 2), .settled(ack),
+    ]
+    let events = steps.enumerated().map { TimedEvent(at: run.time(start - 2 + $0), $1) }
+    let found = StaleSettlements(of: Self.queue, in: events, by: .resubscription(after: effects))
+    #expect(found.messages.map(\.sequence) == affected)
+  }
+
+  enum Reaction: CaseIterable {
+    case none, resubscribes, closesLater
+    case hadCancelled, closes, consumes, recordsCancel
+  }
+
+  /// The queue is deleted at 5 s.
+  @Test(arguments: Reaction.allCases)
+  func onlyASubscriptionThatOutlastsADeleteIsForgotten(reaction: Reaction) {
+    let (cancel, consume) = (Self.call(1, .cancel), Self.call(2, .consume(prefetch: 1)))
+    let close = Event.sessionLost(SessionID(0), reason: "closed")
+    var steps = [(0, Self.opening), (1, Self.call(0, .consume(prefetch: 1)))]
+    for stage in [ChurnOperation.Stage.invoke, .ok] {
+      let delete = BrokerEvent(.delete, number: 0, stage: stage, on: NodeID(1), of: Self.queue)
+      steps.append((5, .broker(delete)))
+    }
+    switch reaction {
+    case .none: break
+    case .resubscribes: steps += [(6, cancel), (6, consume)]
+    case .closesLater: steps.append((9, close))
+    case .hadCancelled: steps.insert((2, cancel), at: 2)
+    case .closes: steps.append((5, close))
+    case .consumes: steps.append((6, consume))
+    case .recordsCancel:
+      steps += [(5, cancel), (5, .completed(OperationID(1), .fail(.notWritten)))]
+    }
+    let events = steps.map { TimedEvent(at: .zero + .seconds($0), $1) }
+    let isForgotten = [.none, .resubscribes, .closesLater].contains(reaction)
+    let found = UncancelledConsumers(of: Self.queue, in: events)
+    #expect(found.sessions.isEmpty == !isForgotten)
+    for client in [0, 1] as [UInt32] {
+      var stall = Witness(from: .zero, to: .zero, text: "")
+      stall.client = ClientID(client)
+      #expect(found.explain([stall]) == (isForgotten && client == 0))
+    }
+  }
+
+  /// A node is killed at 10 s. Messages 0 to 4 are published at 1, 3, 5, 7 and 20 s, and only 1 and
+  /// 2 are delivered afterwards.
+  @Test(arguments: [(2, [0]), (3, [])] as [(Int, [UInt32])])
+  func aRestartDropsOnlyTheOldestOfAFullQueue(limit: Int, dropped: [UInt32]) throws {
+    let (run, effects) = try killAtTenSeconds()
+    let publishes = [1, 3, 5, 7, 20].enumerated().map { number, second in
+      (second, Self.call(UInt32(number), .publish(Self.message(UInt32(number)))))
+    }
+    let steps = publishes + [(21, Self.delivery(1)), (21, Self.delivery(2))]
+    let events = steps.map { TimedEvent(at: run.time($0), $1) }
+    let found = OverfullRestarts(of: Self.queue, limit: limit, in: events, under: effects)
+    #expect(found.messages.map(\.sequence).sorted() == dropped)
+  }
+
+  @Test(arguments: [false, true]) func onlyAMultipleAckMixesTheDeliveriesOfTwoQueues(multiple: Bool)
+  {
+    let delete = BrokerEvent(.delete, number: 0, stage: .ok, on: NodeID(1), of: Self.queue)
+    let ack = Settlement(
+      session: SessionID(0), tag: multiple ? 2 : 1, multiple: multiple, kind: .ack)
+    let steps: [Event] = [
+      Self.opening, Self.call(0, .consume(prefetch: 2)), Self.delivery(0), .broker(delete),
+      Self.delivery(1, tag: 2), .settled(ack),
+    ]
+    let events = steps.enumerated().map { TimedEvent(at: .zero + .seconds($0), $1) }
+    #expect(StaleSettlements(of: Self.queue, in: events).mixed.isEmpty == !multiple)
+  }
+}
+
+extension SubscriptionSignTests {
+  private static let opening = Event.sessionOpened(
+    SessionOpening(session: SessionID(0), client: ClientID(0), node: NodeID(3)))
+
+  private static func call(_ number: UInt32, _ action: Action) -> Event {
+    .invoked(
+      Invocation(operation: OperationID(number), client: ClientID(0), queue: queue, action: action))
+  }
+
+  private static func message(_ number: UInt32) -> MessageID {
+    MessageID(client: ClientID(9), sequence: number)
+  }
+
+  private static func delivery(_ number: UInt32, to session: UInt32 = 0, tag: UInt64 = 1) -> Event {
+    let receipt = Receipt(
+      session: SessionID(session), tag: tag, message: message(number), redelivered: false)
+    return .delivered(Delivery(queue: queue, receipt: receipt))
+  }
+
+  private func killAtTenSeconds() throws -> (EditedRun, FaultEffects) {
+    let steps = "[{at: 10s, fault: kill, target: n1}, {after: 1s, fault: start, target: n1}]"
+    let run = try EditedRun(.quorum, "tail: 10s\nsteps: " + steps)
+    return (run, try #require(try run.result().run.timeline.effects))
+  }
+}
