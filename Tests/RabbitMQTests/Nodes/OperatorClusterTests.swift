@@ -83,6 +83,28 @@ extension LiveClusterTests {
       #expect(revived == MaintenanceStatus(isDrained: false, isListening: true))
     }
 
+    /// The drain suspends the node's listeners through a supervisor, which waits for three seconds.
+    @Test func aReviveWaitsForADrainThatIsStillRunning() async throws {
+      let system = try system
+      func evaluate(_ expression: String) async throws -> [String] {
+        try await system.call.lines(expression, on: n3, asking: "a delay", timeout: .seconds(60))
+      }
+      _ = try await evaluate(
+        """
+        [{Ref, _} | _] = ranch_server:get_listener_sups(),
+        Slow = ranch_server:get_listener_sup(Ref), ok = sys:suspend(Slow),
+        spawn(fun() -> timer:sleep(3000), sys:resume(Slow) end), <<>>
+        """)
+      async let drain: Void = system.drain(n3)
+      let isRunning = "atom_to_binary(is_pid(application:get_env(stoat, drain, none)), utf8)"
+      try #require(await eventually { try await evaluate(isRunning) == ["true"] })
+      try await system.revive(n3)
+      let running = try await evaluate(isRunning)
+      try await drain
+      #expect(running == ["false"])
+      #expect(try await system.maintenanceStatus(of: n3).isListening)
+    }
+
     @Test(arguments: ResourceAlarm.allCases)
     func raisingAnAlarmTwiceKeepsTheOriginalLimit(alarm: ResourceAlarm) async throws {
       let system = try system

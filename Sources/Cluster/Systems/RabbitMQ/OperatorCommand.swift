@@ -135,8 +135,24 @@ enum OperatorCommand {
       true -> rabbit_nodes:list_members(); false -> rabbit_mnesia:cluster_nodes(all) end])
     """
 
-  static let drain = command("rabbit_maintenance:drain()")
-  static let revive = command("rabbit_maintenance:revive()")
+  static let drain = command(
+    """
+    ok = application:set_env(stoat, drain, self()),
+    try rabbit_maintenance:drain() after application:unset_env(stoat, drain) end
+    """)
+
+  /// A drain goes on after its caller has given up, and would stop the revived node's replicas.
+  static let revive = command(
+    """
+    AwaitDrain = fun Again() ->
+      Drain = application:get_env(stoat, drain, none),
+      case is_pid(Drain) andalso is_process_alive(Drain) of
+        true -> timer:sleep(100), Again();
+        false -> ok
+      end end,
+    AwaitDrain(),
+    rabbit_maintenance:revive()
+    """)
 
   /// `true` or `false`.
   static let isDrained =
