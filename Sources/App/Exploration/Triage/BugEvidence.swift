@@ -212,6 +212,15 @@ final class BugEvidence {
       return (witnesses(of: .routing) + witnesses(of: .atLeastOnce)).allSatisfy {
         $0.routeTrait == trait
       }
+    case .logged, .partitionAtReset, .partitionAfterPause: return shows(sign, in: []) { _ in true }
+    default: return showsThroughBehaviours(sign, in: queue, lost: lost)
+    }
+  }
+
+  private func showsThroughBehaviours(
+    _ sign: KnownBug.Sign, in queue: QueueResult, lost: Set<MessageID>
+  ) -> Bool {
+    switch sign {
     case .rejectedCommits: return hasRejectedCommits(queue, lost: lost)
     case .mixedSettlements: return hasMixedSettlements(queue)
     case .errorsDuringDelete: return failsOnlyDuringDeletes(queue)
@@ -226,17 +235,19 @@ final class BugEvidence {
     case .skippedBacklog: return hasSkippedBacklog(queue)
     case .subscribedBeforeKill: return hasRecentSubscriptions(queue)
     case .cancelledAfterSilence:
-      return hasSilentSubscriptions(queue) { trace?.hasReplica(on: $0) == false }
+      return hasSilentSubscriptions(queue) {
+        traces?[queue.description.name]?.hasReplica(on: $0) == false
+      }
     case .uncancelledAtDelete: return !uncancelledConsumers(of: queue).sessions.isEmpty
     case .starvedSinceDelete:
-      return uncancelledConsumers(of: queue).explain(witnesses(of: .progress))
+      return uncancelledConsumers(of: queue).explain(queue.finding(.progress)?.witnesses ?? [])
     case .mixedAfterDelete: return hasMixedAfterDelete(queue)
     case .deleteDuringFailure: return hasDeleteDuringFailure(queue)
     case .overfullRestart: return hasOverfullRestart(queue)
     case .settledAfterRelease: return hasSettlementsAfterRelease(queue)
     case .reversedBatches: return hasReversedBatches(queue)
     case .downSinceMaintenance: return isDownSinceMaintenance(queue)
-    case .logged, .partitionAtReset, .partitionAfterPause: return shows(sign, in: []) { _ in true }
+    default: return false
     }
   }
 
