@@ -65,7 +65,7 @@ import Testing
     #expect(narrowed.isDisjoint(with: excluded) && narrowed.count > 10)
   }
 
-  @Test func theDefaultNightRunsTheSuiteTwiceWithOneSeed() async throws {
+  @Test func theDefaultNightRunsEachScenarioOnceWithOneSeed() async throws {
     let directory = try ScratchDirectory()
     let path = try directory.write("night.yaml", NightlyFile.template(forRabbitMQ: nil))
     let matrix = try await resolvedMatrix(at: path)
@@ -74,10 +74,22 @@ import Testing
     let generated = plans.filter { !behaviours(of: $0).isEmpty }
     let fixed = plans.filter { behaviours(of: $0).isEmpty }
     let drawn: Set = ["generated", "isolated-follower"]
-    #expect(generated.allSatisfy { $0.groups.count == (drawn.contains($0.name) ? 8 : 12) })
-    #expect(
-      Set(generated.map(\.name)).symmetricDifference(fixed.map(\.name))
-        == drawn.union(["split-brain"]))
+    #expect(generated.allSatisfy { $0.groups.count == (drawn.contains($0.name) ? 8 : 13) })
+    #expect(fixed.map(\.name) == ["split-brain"])
+    #expect(Set(plans.map(\.name)).count == plans.count)
+  }
+
+  @Test(arguments: ScenarioLibrary.suite)
+  func theSuiteKeepsItsOwnClientsBesideGeneratedOnes(scenario: String) async throws {
+    let words = ["--system", "simulated", "--scenario", scenario, "--seed", "7"]
+    let own = try await specOfCompare(words).plan
+    let mixed = try await specOfCompare(words + ["--workload", "generated", "--queues", "2"]).plan
+    let kept = mixed.narrowed(to: try #require(mixed.groups.last))
+    #expect(mixed.groups.map(\.id) == [0, 1, 2])
+    #expect(kept.workload == own.workload)
+    #expect(kept.queues.map(\.requirements) == own.queues.map(\.requirements))
+    #expect(kept.queues.map(\.groupSize) == own.queues.map(\.groupSize))
+    #expect(kept.leader == own.leader && mixed.schedule == own.schedule)
   }
 
   @Test func theCommandOfARunDrawsTheSameBehaviours() async throws {

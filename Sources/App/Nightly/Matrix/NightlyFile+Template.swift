@@ -33,11 +33,12 @@ extension NightlyFile {
       # isolated-follower partitions a node that leads no queue, and then lets its clients recover.
       # busy-links saturates the links of one node; it needs RabbitMQ.
       scenario: [split-brain, replication, generated, isolated-follower, busy-links]
-      # The suite runs twice: with its own clients (null), and with generated ones on 12 queues.
+      # null is a scenario's own workload. The suite keeps its own beside 12 generated ones.
       workload: [null, generated]
       # exclude and include work as in GitHub Actions.
-      exclude: [{scenario: [split-brain, generated, isolated-follower, busy-links], \
-    workload: generated}]
+      exclude:
+        - {scenario: replication, workload: null}
+        - {scenario: [split-brain, generated, isolated-follower, busy-links], workload: generated}
       include: [{workload: generated, queues: 12}]
       # rabbitmq: [3.13.7, 4.3.6]        # from stoat rabbitmq list (default: the system's)
       # resend: [true, false]            # flags take true or false

@@ -80,7 +80,26 @@ extension PlanOptions {
       drawn.groups[index].options.use(CombinedWorkload.self)
       for entry in entries { drawn.groups[index].options.set(entry) }
     }
+    if groups.isEmpty, let kept = groupOfScenarioClients(id: drawn.groups.count) {
+      drawn.groups.append(kept)
+    }
     return drawn
+  }
+
+  /// The queues and workload of a scenario that exercises replication rules; nil for any other.
+  /// Its steps are timed for those clients, and a draw may leave a queue idle when it matters.
+  private func groupOfScenarioClients(id: Int) -> GroupOptions? {
+    guard !scenario.exercises.isEmpty,
+      let named = try? scenario.workload(among: WorkloadCatalogue.all),
+      named.type != GeneratedWorkload.self
+    else { return nil }
+    var own = self
+    own.queueLayers = []
+    own.use(named.type)
+    for entry in named.settings { own.set(entry) }
+    var group = ScenarioGroup(id: id, kinds: kinds)
+    group.queues = scenario.queues ?? 1
+    return GroupOptions(written: group, options: own)
   }
 
   /// The behaviours that a system lacks, by their parameters. `refusals` counts its objections to a
