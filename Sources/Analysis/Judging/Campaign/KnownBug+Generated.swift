@@ -143,6 +143,13 @@ extension KnownBug {
       symptoms: [.cleanLogs], crashSite: "rabbit_channel:consumer_monitor",
       conditions: [.crashReason("{badkey,")]),
     KnownBug(
+      scenario: "requeue-at-follower",
+      title: "A former leader crashes on a requeue if its quorum queue has a delivery limit",
+      links: ["\(server)/pull/10637"], versions: "seen on 3.13.7; fixed in 4.0.0", fixedIn: [4],
+      isCauseConfirmed: false, cause: "Only a leader has a clause for such a requeue.",
+      symptoms: [.cleanLogs], crashSite: "handle_aux",
+      conditions: [.crashReason("{{return,")]),
+    KnownBug(
       scenario: "lost-queue-status",
       title: "A channel that misses a quorum queue's status ignores its limit, or gets only nacks",
       links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,

@@ -66,7 +66,9 @@ extension BugEvidence {
 
   /// In these, a channel can miss what a quorum queue sends it.
   private var lossyPeriods: FaultEffects {
-    effects.only(.failures + (plan.cluster.distributionBuffer == nil ? [] : [.delayed]))
+    guard plan.cluster.distributionBuffer != nil else { return effects.only(.failures) }
+    let faulted = effects.only(.failures + [.delayed])
+    return FaultEffects(faulted.incidents + BusyLinks.incidents(in: log))
   }
 
   func hasReversedBatches(_ queue: QueueResult) -> Bool {
@@ -112,13 +114,15 @@ extension BugEvidence {
 
   func hasOverfullRestart(_ queue: QueueResult) -> Bool {
     let id = queue.description.id
-    guard let policy = plan.queues.first(where: { $0.id == id })?.dropPolicy,
-      policy.rejectsPublishes
+    guard let planned = plan.queues.first(where: { $0.id == id }),
+      planned.dropPolicy.rejectsPublishes
     else { return false }
+    let policy = planned.dropPolicy
     // One message can reach a limit in bytes.
     let limit = policy.maxLengthBytes == nil ? max(1, policy.maxLength ?? 1) : 1
     let restarts = OverfullRestarts(
-      of: id, limit: limit, in: events, under: effects.only(.failures))
+      of: id, limit: limit, hasPriorities: planned.usage?.marks.priorities ?? 0 > 1, in: events,
+      under: effects.only(.failures))
     return queue.hasViolations(onlyOf: restarts.messages)
   }
 

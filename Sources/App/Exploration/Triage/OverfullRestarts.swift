@@ -4,14 +4,17 @@ import Judging
 import Operations
 
 /// The sign of `restart-drops-head`: when a classic queue's process was replaced, a message was in
-/// it, and so were enough later ones to fill it.
+/// it, and so were enough later ones to fill it. With priorities, their age does not matter.
 struct OverfullRestarts {
   /// Publishers on different nodes overtake each other, and a fault takes time to act.
   private static let slack = Duration.seconds(1)
 
   private(set) var messages: Set<MessageID> = []
 
-  init(of queue: QueueID, limit: Int, in events: [TimedEvent], under restarts: FaultEffects) {
+  init(
+    of queue: QueueID, limit: Int, hasPriorities: Bool = false, in events: [TimedEvent],
+    under restarts: FaultEffects
+  ) {
     var published: [MessageID: Instant] = [:]
     var lastDelivered: [MessageID: Instant] = [:]
     for timed in events {
@@ -29,7 +32,7 @@ struct OverfullRestarts {
       }
       let survivors = earlier.filter { survives($0.key) }.values.sorted()
       guard let oldestKept = survivors.dropLast(limit - 1).last else { continue }
-      let older = earlier.filter { $0.value <= oldestKept + Self.slack }.keys
+      let older = earlier.filter { hasPriorities || $0.value <= oldestKept + Self.slack }.keys
       messages.formUnion(older.filter { lastDelivered[$0] ?? .always <= restart + Self.slack })
     }
   }

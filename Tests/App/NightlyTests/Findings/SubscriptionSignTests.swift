@@ -119,16 +119,29 @@ import Testing
 
   /// A node is killed at 10 s. Messages 0 to 4 are published at 1, 3, 5, 7 and 20 s, and only 1 and
   /// 2 are delivered afterwards.
-  @Test(arguments: [(2, [0]), (3, [])] as [(Int, [UInt32])])
-  func aRestartDropsOnlyTheOldestOfAFullQueue(limit: Int, dropped: [UInt32]) throws {
+  @Test(
+    arguments: [(2, false, [0]), (3, false, []), (2, true, [0, 3]), (3, true, [])]
+      as [(Int, Bool, [UInt32])])
+  func aRestartDropsOnlyFromAFullQueue(limit: Int, hasPriorities: Bool, dropped: [UInt32]) throws {
     let (run, effects) = try killAtTenSeconds()
     let publishes = [1, 3, 5, 7, 20].enumerated().map { number, second in
       (second, Self.call(UInt32(number), .publish(Self.message(UInt32(number)))))
     }
     let steps = publishes + [(21, Self.delivery(1)), (21, Self.delivery(2))]
     let events = steps.map { TimedEvent(at: run.time($0), $1) }
-    let found = OverfullRestarts(of: Self.queue, limit: limit, in: events, under: effects)
+    let found = OverfullRestarts(
+      of: Self.queue, limit: limit, hasPriorities: hasPriorities, in: events, under: effects)
     #expect(found.messages.map(\.sequence).sorted() == dropped)
+  }
+
+  @Test func aLinkIsBusyOnlyAroundTheLinesThatSaySo() {
+    let lines = [(10, "rabbit_sysmon_handler busy_dist_port <0.1.0>"), (20, "long_schedule")]
+    let log = lines.map { (at: Instant.zero + .seconds($0), node: NodeID(1), line: $1) }
+    let busy = FaultEffects(BusyLinks.incidents(in: log))
+    let seconds = (0...30).filter {
+      busy.occur(from: .zero + .seconds($0), to: .zero + .seconds($0))
+    }
+    #expect(seconds == [9, 10, 11])
   }
 
   @Test(arguments: [false, true]) func onlyAMultipleAckMixesTheDeliveriesOfTwoQueues(multiple: Bool)
