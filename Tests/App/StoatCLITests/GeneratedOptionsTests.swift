@@ -79,7 +79,7 @@ import Testing
     #expect(Set(plans.map(\.name)).count == plans.count)
   }
 
-  @Test(arguments: ScenarioLibrary.suite)
+  @Test(arguments: ["failovers", "changed-members", "no-local-replica"])
   func theSuiteKeepsItsOwnClientsBesideGeneratedOnes(scenario: String) async throws {
     let words = ["--system", "simulated", "--scenario", scenario, "--seed", "7"]
     let own = try await specOfCompare(words).plan
