@@ -14,7 +14,7 @@ struct PassOvers {
   private let marks: MessageMarks
   private let disturbances: FaultEffects
   /// Whether a message that the queue has dropped stays in it until its new queue confirms it.
-  private let retriesDeadLetters: Bool
+  let retriesDeadLetters: Bool
   /// When a consumer was cancelled or lost, in order.
   private let interruptions: [Int64]
   /// By priority.

@@ -1,4 +1,5 @@
 import Environment
+import Features
 import Harness
 import Operations
 import Record
@@ -8,7 +9,8 @@ import Record
 ///
 /// - A purge explains as many messages as it counted, among those that were published before its
 ///   answer and that no consumer had discarded. It may have removed more if it was indeterminate,
-///   or if a failure reached it, since a channel may then have repeated it.
+///   or if a failure reached it, since a channel may then have repeated it. Some releases also
+///   remove and count the dead letters that wait in the queue.
 /// - A delete explains the messages that were published before the queue was declared again, unless
 ///   later ones had passed them long before.
 struct Removals {
@@ -43,12 +45,16 @@ struct Removals {
   private let place: Int
   private let record: HistoryRecord
   private let disturbances: FaultEffects
+  private let purgesDeadLetters: Bool
 
   init(of place: Int, in record: HistoryRecord, under effects: FaultEffects) {
     (self.place, self.record) = (place, record)
     let operations = record.queues[place].operations
     disturbances = effects.only(.disturbances, in: record.scopes(onRouteFrom: place))
     passOvers = PassOvers(in: place, of: record, disturbances: disturbances)
+    purgesDeadLetters =
+      passOvers.retriesDeadLetters
+      && BrokerRelease(ofSystem: record.header.system)?.has(.purgeRemovesDeadLetters) == true
     for (number, operation) in operations.enumerated() where operation.stage != .fail {
       var until = operation.endedAt
       if operation.stage == .info {
@@ -102,10 +108,11 @@ struct Removals {
   private func canTake(_ passage: Passage, _ removal: Removal) -> Bool {
     guard passage.published.invokedAt <= removal.until else { return false }
     guard let copy = passage.copies[0] else { return true }
-    return removal.exemption == .purged ? canPurge(copy, removal) : canDelete(copy, removal)
+    return removal.exemption == .purged ? canPurge(copy, removal) : wasInQueue(copy, at: removal)
   }
 
   private func canPurge(_ copy: MessageCopy, _ purge: Removal) -> Bool {
+    if purgesDeadLetters, copy.finish != nil, wasInQueue(copy, at: purge) { return true }
     // A client learns of the end of its session later than the broker.
     let returnedAt = copy.returnedAt ?? .max
     let isReturned =
@@ -121,11 +128,12 @@ struct Removals {
     return isReturned && copy.lastSeenAt - Self.transit <= purge.until
   }
 
-  private func canDelete(_ copy: MessageCopy, _ delete: Removal) -> Bool {
-    guard copy.lastSeenAt - Self.transit <= delete.until else { return false }
+  /// Ready, held, or waiting as a dead letter.
+  private func wasInQueue(_ copy: MessageCopy, at removal: Removal) -> Bool {
+    guard copy.lastSeenAt - Self.transit <= removal.until else { return false }
     guard let discardedAt = copy.finish?.endedAt else { return true }
-    return delete.from <= discardedAt + Self.transit || keepsDeadLetters
-      || disturbances.occur(between: discardedAt, and: delete.until)
+    return removal.from <= discardedAt + Self.transit || keepsDeadLetters
+      || disturbances.occur(between: discardedAt, and: removal.until)
   }
 
   /// Whether dead letters may wait in the queue for room in theirs.
@@ -141,8 +149,11 @@ struct Removals {
       let seenAt = max(copy.lastSeenAt, copy.returnedAt ?? .min, copy.finish?.endedAt ?? .min)
       placedAt = copy.isHeld ? .max : seenAt + Self.transit
     }
-    let canDrop = record.criteria.allowance(of: record.queues[place].id)?.policy.canDrop == true
-    if removal.exemption == .deletedQueue, keepsDeadLetters, canDrop || copy?.finish != nil {
+    let canDrop = record.planWithUsage(of: place)?.0.dropPolicy.canDrop == true
+    let takesDeadLetters = removal.exemption == .deletedQueue || purgesDeadLetters
+    if takesDeadLetters, passOvers.retriesDeadLetters, keepsDeadLetters,
+      canDrop || copy?.finish != nil
+    {
       return .evident
     }
     let (message, before) = (passage.published, removal.from - Self.transit)

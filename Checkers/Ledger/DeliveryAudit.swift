@@ -304,7 +304,8 @@ struct DeliveryAudit {
   private mutating func decideOverlaps() {
     if overlaps.isEmpty { return }
     let life = life
-    let decided = overlaps.map { ($0, $0.decide(in: record, life: life)) }
+    let timeouts = ConsumerTimeouts(in: record, life: life, under: effects)
+    let decided = overlaps.map { ($0, $0.decide(in: record, life: life, timeouts: timeouts)) }
     for (overlap, (outcome, _)) in decided.sorted(by: { $0.1.certainty < $1.1.certainty }) {
       let hold = record.holds[Int(overlap.later)]
       let queue = Int(hold.queue)

@@ -33,7 +33,7 @@ struct HoldOverlap {
     return (Array(compared), others.count - compared.count)
   }
 
-  func decide(in record: HistoryRecord, life: SignsOfLife) -> (
+  func decide(in record: HistoryRecord, life: SignsOfLife, timeouts: ConsumerTimeouts) -> (
     outcome: Outcome, certainty: SignsOfLife.Certainty
   ) {
     let (session, at) = (record.holds[Int(later)].session, record.holds[Int(later)].receivedAt)
@@ -42,28 +42,10 @@ struct HoldOverlap {
     let earlier = holds.map { record.holds[Int($0)] }
     // Events of one instant may have happened in any order.
     if earlier.contains(where: { $0.endedAt == at }) { return (.none, certainty) }
-    if earlier.contains(where: { expiry(of: $0, in: record) <= at }) {
+    if earlier.contains(where: { timeouts.expiry(of: $0) <= at }) {
       return (.timedOut, certainty)
     }
     let needed: SignsOfLife.Evidence = record.disturbance.isAfter(at) ? .ifUndisturbed : .definite
     return (sides.allSatisfy { $0.0 >= needed } ? .definite : .possible, certainty)
-  }
-
-  /// When a consumer timeout can have requeued a delivery whose consumer stayed connected.
-  ///
-  /// At the first timeout the broker cancels the consumer, and may requeue its other deliveries
-  /// too. Its clock starts before the client receives the message, and its cancel may arrive after
-  /// the redelivery. The tolerance for both is half the timeout, and at most one second.
-  private func expiry(of hold: Hold, in record: HistoryRecord) -> Int64 {
-    let queue = record.queues[Int(hold.queue)]
-    guard let timeout = record.criteria.consumerTimeouts[queue.id] else { return .max }
-    let tolerance = min(timeout / 2, .seconds(1)).nanoseconds
-    let patience = timeout.nanoseconds - tolerance
-    let first =
-      queue.holds.lazy.map { record.holds[Int($0)] }.first { $0.session == holder } ?? hold
-    let cancel = record.sessions[Int(holder)].brokerCancels.first {
-      first.receivedAt + patience <= $0 && hold.receivedAt <= $0 && $0 <= hold.endedAt
-    }
-    return min(hold.receivedAt + patience, cancel.map { $0 - tolerance } ?? .max)
   }
 }

@@ -121,6 +121,7 @@ struct Repetitions {
   func sort(_ repetitions: [Repetition], life: SignsOfLife, into ledgers: inout [QueueLedger]) {
     // By the queue to which a message was published.
     var disturbances: [Int: FaultEffects] = [:]
+    let timeouts = ConsumerTimeouts(in: record, life: life, under: effects)
     let flaggedFirst = Set(
       repetitions.lazy.filter { $0.kind == .flaggedFirst }.map {
         record.holds[Int($0.hold)].message
@@ -129,6 +130,7 @@ struct Repetitions {
       let message = record.messages[Int(hold.message)]
       if repetition.kind == .afterAck, !message.isDeadLetter, let ack = acks[hold.message] {
         return mayHaveLost((ack.at, ack.hold.session), before: hold, life)
+          || timeouts.explain(hold, afterAckOf: ack.hold)
           || flaggedFirst.contains(hold.message) && mayBeLateRead(hold, life)
           || ack.hold.isFlagged && mayHaveWaited(hold, at: ack.hold.receivedAt.instant, life)
       }

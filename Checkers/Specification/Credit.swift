@@ -57,14 +57,11 @@ struct Credit {
   private(set) var limit = Int.unlimited
 
   /// The deliveries that the client has not settled; nil without a second request. The open holds
-  /// omit those that a failure may have released.
+  /// omit those that a failure or a timeout may have released, whose acks can still give credit.
   private var unsettled: OpenHolds?
-  /// After a recovery, the acks of such deliveries still give credit.
-  private let mayRecover: Bool
 
   init(of consumer: Consumer, in queue: RecordedQueue, under failures: QueueFailures) {
     unsettled = queue.hasInstants && consumer.requests.count > 1 ? OpenHolds() : nil
-    mayRecover = !failures.recoveries.isEmpty
     requests = consumer.requests[...]
     consumeOvertakes = queue.hasInstants && queue.record.header.queues[queue.place].kind != .quorum
     recoveries = failures.recoveries.drop { $0.to < consumer.requests.first?.invokedAt ?? .min }
@@ -117,7 +114,7 @@ struct Credit {
       replaced = (isPipelined ? cancel.endedAt + Self.lateDeliveries : request.invokedAt, prefetch)
       unsettled?.removeAll(endingBy: request.invokedAt - 1)
       let carried = unsettled?.count ?? 0
-      prefetch = max(open.count, mayRecover ? carried : 0)
+      prefetch = max(open.count, carried)
       largest = max(largest, carried + Int(request.prefetch))
     }
     prefetch =

@@ -55,6 +55,34 @@ import Workloads
     #expect(found?.verdict == verdict, "\(found?.reason ?? "")")
   }
 
+  /// The message was discarded, or has expired, long before the operator acts.
+  @Test(
+    arguments: [
+      (OperatorAction.purge, 1, "4.3.6", true, true), (.purge, 0, "4.3.6", true, false),
+      (.purge, 1, "4.2.5", true, false), (.purge, 1, "4.3.6", false, false),
+      (.delete, 0, "4.2.5", true, true), (.delete, 0, "4.2.5", false, false),
+    ], [false, true])
+  func aRemovalTakesOnlyDeadLettersThatWait(
+    row: (action: OperatorAction, count: Int, version: String, isFull: Bool, isValid: Bool),
+    isDiscarded: Bool
+  ) throws {
+    let letters = row.isFull ? "full-dead-letter-queue" : "at-least-once-dead-letters"
+    var run = BehaviourStory(
+      [row.action == .purge ? Self.purges : Self.redeclares, Self.ttl, .init(letters, 1)],
+      version: row.version)
+    run.story.consume(prefetch: 5)
+    let message = run.publish()
+    if isDiscarded { run.process(message, as: .discard) }
+    for _ in 0..<30 {
+      run.story.wait(.seconds(2))
+      run.process(run.publish())
+    }
+    run.operate(row.action, removed: row.action == .purge ? row.count : nil)
+    if row.action == .delete { run.operate(.declare) }
+    let lost = try run.violations().filter { [.atLeastOnce, .deadLetters].contains($0) }
+    #expect(lost.isEmpty == row.isValid)
+  }
+
   @Test(arguments: [(1, false), (6, true)])
   func aPurgeRemovesWhatWasRequeuedOrClosed(seconds: Int, isViolated: Bool) throws {
     for isRequeued in [false, true] {
@@ -68,6 +96,29 @@ import Workloads
       run.story.settle(message)
       #expect(try run.violations() == (isViolated ? [.finalRemoval] : []))
     }
+  }
+
+  // MARK: - Consumer timeouts
+
+  /// The timeout is 6 s. The client receives the message so many seconds after its publish.
+  @Test(arguments: [(7, true, false), (1, true, true), (7, false, true)], [false, true])
+  func aTimeoutRunsWhileAFaultDelaysADelivery(
+    row: (seconds: Int, isDelayed: Bool, isViolated: Bool), isAckedFirst: Bool
+  ) throws {
+    var run = BehaviourStory([.init("consumer-timeout", time: .seconds(6))])
+    if row.isDelayed {
+      for stage in [FaultStage.began, .proved] { run.story.fault(0, "slow-links", stage) }
+    }
+    run.story.wait(.seconds(20))
+    let message = run.publish()
+    run.story.wait(.seconds(row.seconds))
+    run.story.deliver(message, to: 2)
+    if isAckedFirst { run.story.settle(message, by: 2) }
+    run.process(message, by: 3, redelivered: true)
+    if !isAckedFirst { run.story.settle(message, by: 2) }
+    for session in [2, 3] as [UInt32] { run.process(run.publish(), by: session) }
+    let guarantee: Guarantee = isAckedFirst ? .noResurrection : .exclusiveHold
+    #expect(try run.violations().contains(guarantee) == row.isViolated)
   }
 
   // MARK: - Limits

@@ -66,6 +66,31 @@ import Testing
     #expect(finding(story, timeout: .seconds(60))?.judgement.verdict == .unknown)
   }
 
+  /// Brokers check timeouts only at intervals, so an overdue delivery may still be held. Its ack
+  /// then gives credit to a new subscription with the same tag.
+  @Test(arguments: [(2, false), (3, true)])
+  func anOverdueDeliveryOfAnEarlierSubscriptionGivesOneCredit(atOnce: Int, isViolated: Bool) {
+    var story = Story()
+    let messages = (0...atOnce).map { _ in story.publish() }
+    story.consume(prefetch: 1)
+    story.deliver(messages[0], to: 2)
+    story.wait(.seconds(20))
+    let cancel = story.begin(.cancel, client: 2, session: 2)
+    story.add(.completed(cancel, .ok(.accepted)))
+    story.wait(.seconds(20))
+    story.consume(prefetch: 1)
+    story.settle(messages[0], by: 2)
+    story.wait(.seconds(20))
+    for message in messages.dropFirst() { story.deliver(message, to: 2) }
+    for message in messages.dropFirst() { story.settle(message, by: 2) }
+    story.drained()
+    var criteria = Story.criteria
+    criteria.consumerTimeouts[QueueID(0)] = .seconds(10)
+    let report = CheckerSuite.check(
+      story.history, criteria: criteria, checkers: [LinearizableQueueChecker.self])
+    #expect(report.judgement(.linearizableBag) == (isViolated ? .violated : .held))
+  }
+
   @Test func oneTimeoutExcusesNoOtherConsumer() {
     var story = Story()
     let (first, second) = (story.publish(), story.publish())

@@ -23,6 +23,8 @@ package enum RabbitMQFeature: Hashable, Sendable, CaseIterable {
   /// A message has either normal or high priority.
   case twoQuorumPriorities
   case atLeastOnceDeadLettering
+  /// A purge also removes, and counts, the dead letters that their queue has not confirmed.
+  case purgeRemovesDeadLetters
   /// A quorum queue without a delivery limit requeues a message behind all others.
   case requeueToTheBack
   /// A quorum queue drops a message after `BrokerRelease.defaultDeliveryLimit` redeliveries.
@@ -88,6 +90,7 @@ package enum RabbitMQFeature: Hashable, Sendable, CaseIterable {
     case .quorumPriorities: .from([4, 0])
     case .twoQuorumPriorities: .from([4, 0], before: [4, 3])
     case .atLeastOnceDeadLettering: .from([3, 10])
+    case .purgeRemovesDeadLetters: .from([4, 3])
     case .requeueToTheBack: .from([3, 10], before: [4, 0])
     case .defaultDeliveryLimit: .from([4, 0])
     case .negativeLimits: .from([4, 0])
