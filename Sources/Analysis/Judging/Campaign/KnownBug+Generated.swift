@@ -150,6 +150,12 @@ extension KnownBug {
       symptoms: [.cleanLogs], crashSite: "handle_aux",
       conditions: [.crashReason("{{return,")]),
     KnownBug(
+      scenario: "deliveries-from-snapshot",
+      title: "A replica that installs a snapshot disconnects a consumer that has reused its tag",
+      links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: false,
+      cause: "It repeats the old consumer's deliveries, and does not know the new consumer yet.",
+      symptoms: [.noInternalErrors], conditions: [.resubscriptions], signs: [.unknownToReplica]),
+    KnownBug(
       scenario: "lost-queue-status",
       title: "A channel that misses a quorum queue's status ignores its limit, or gets only nacks",
       links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
@@ -248,8 +254,7 @@ extension KnownBug {
         title: "A settlement that a channel sends again to a new leader can \(effect) a message",
         links: [], versions: "seen on 4.2.5 and 4.3.6", since: [4], isCauseConfirmed: false,
         cause: "A new consumer with the same tag numbers its deliveries from 0 again.",
-        symptoms: symptoms, conditions: [.nodeFailure, .resubscriptions],
-        signs: [.resubscribedDuringFailure])
+        symptoms: symptoms, conditions: [.resubscriptions], signs: [.resubscribedDuringFailure])
       let released = KnownBug(
         scenario: "resent-settlement",
         title: "Settling a delivery from before a partition and a cancel can \(effect) a message",

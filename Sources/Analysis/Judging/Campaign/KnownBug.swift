@@ -131,6 +131,8 @@ package struct KnownBug: Hashable, Sendable {
     case mixedAfterDelete
     /// Each lost message was among the oldest of a queue that restarted above its limit.
     case overfullRestart
+    /// Each internal error says that a replica did not know the consumer of missed deliveries.
+    case unknownToReplica
   }
 
   /// What stoat_state.erl recognises in the states of a queue's processes.

@@ -60,7 +60,7 @@ extension BugEvidence {
 
   func hasResentSettlements(_ queue: QueueResult) -> Bool {
     let resent = ResentSettlements(
-      of: queue.description.id, in: events, under: effects.only(.failures))
+      of: queue.description.id, in: events, under: effects.only(.failures + [.leaderMoved]))
     return queue.hasViolations(onlyOf: resent.messages)
   }
 
@@ -124,6 +124,11 @@ extension BugEvidence {
       of: id, limit: limit, hasPriorities: planned.usage?.marks.priorities ?? 0 > 1, in: events,
       under: effects.only(.failures))
     return queue.hasViolations(onlyOf: restarts.messages)
+  }
+
+  func isUnknownToReplica(_ queue: QueueResult) -> Bool {
+    let errors = queue.finding(.noInternalErrors)?.witnesses ?? []
+    return !errors.isEmpty && errors.allSatisfy { $0.text.contains(": consumer_not_found") }
   }
 
   func hasMissedStatus(_ queue: QueueResult) -> Bool {

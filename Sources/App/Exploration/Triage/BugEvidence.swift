@@ -243,11 +243,17 @@ final class BugEvidence {
       return uncancelledConsumers(of: queue).explain(queue.finding(.progress)?.witnesses ?? [])
     case .mixedAfterDelete: return hasMixedAfterDelete(queue)
     case .deleteDuringFailure: return hasDeleteDuringFailure(queue)
+    case .unknownToReplica: return isUnknownToReplica(queue)
     case .overfullRestart: return hasOverfullRestart(queue)
     case .settledAfterRelease: return hasSettlementsAfterRelease(queue)
     case .reversedBatches: return hasReversedBatches(queue)
     case .downSinceMaintenance: return isDownSinceMaintenance(queue)
-    default: return false
+    // Listed, so that the compiler reports a new sign without a check.
+    case .divergentCommands, .divergenceAtFailure, .outdatedAck, .disputedMessages,
+      .ignoredPublishes, .disconnectedConsumer, .state, .reelection, .lateConfirms,
+      .lossesAfterResend, .backlogLostInMaintenance, .skipAtSubscription, .starvedSinceElection,
+      .starvedOnRemovedReplica, .missedRoutes, .logged, .partitionAtReset, .partitionAfterPause:
+      return false
     }
   }
 

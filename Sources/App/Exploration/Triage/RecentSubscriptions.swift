@@ -10,6 +10,8 @@ struct RecentSubscriptions {
   private static let storingTime = Duration.seconds(10)
 
   private(set) var clients: Set<ClientID> = []
+  /// A consumer that subscribes again is served, but its earlier deliveries stay unacked.
+  private var hasAny = false
 
   init(of queue: QueueID, in events: [TimedEvent], under effects: FaultEffects) {
     let kills = effects.only([.nodeKilled]).incidents.map(\.from)
@@ -19,6 +21,7 @@ struct RecentSubscriptions {
       else { continue }
       if kills.contains(where: (timed.at...timed.at + Self.storingTime).contains) {
         clients.insert(call.client)
+        hasAny = true
       } else {
         clients.remove(call.client)
       }
@@ -26,6 +29,6 @@ struct RecentSubscriptions {
   }
 
   func explain(_ stalls: [Witness]) -> Bool {
-    !clients.isEmpty && stalls.allSatisfy { $0.client.map(clients.contains) == true }
+    hasAny && stalls.allSatisfy { $0.client.map(clients.contains) == true }
   }
 }

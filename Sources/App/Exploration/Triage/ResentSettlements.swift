@@ -3,8 +3,9 @@ import Harness
 import Judging
 import Operations
 
-/// The sign of `resent-settlement`: a consumer cancelled, and subscribed again while a failure kept
-/// the queue from answering. Its channel then sends the old subscription's settlements again.
+/// The sign of `resent-settlement`: a consumer cancelled, and subscribed again while a failure or a
+/// change of leader kept the queue from answering. Its channel then sends the old subscription's
+/// settlements again.
 struct ResentSettlements {
   /// The time in which the channel learns of the new leader, and sends them.
   private static let resending = Duration.seconds(1)
@@ -15,6 +16,8 @@ struct ResentSettlements {
   init(of queue: QueueID, in events: [TimedEvent], under failures: FaultEffects) {
     var owners: [SessionID: ClientID] = [:]
     var cancelled: Set<ClientID> = []
+    var cancels: [OperationID: (client: ClientID, at: Instant)] = [:]
+    var cancelWaits: [ClientID: ClosedRange<Instant>] = [:]
     var consumes: [OperationID: (client: ClientID, at: Instant)] = [:]
     var exposedUntil: [ClientID: Instant] = [:]
     for timed in events {
@@ -24,17 +27,28 @@ struct ResentSettlements {
         cancelled.remove(opening.client)
         exposedUntil[opening.client] = nil
       case .invoked(let call) where call.queue == queue:
-        if call.action == .cancel { cancelled.insert(call.client) }
+        if call.action == .cancel {
+          cancelled.insert(call.client)
+          cancels[call.operation] = (call.client, timed.at)
+        }
         if case .consume = call.action, cancelled.contains(call.client) {
-          consumes[call.operation] = (call.client, timed.at)
+          // A channel that waits for the answer to a cancel does not notice the new leader.
+          let wait = cancelWaits[call.client].flatMap {
+            timed.at <= $0.upperBound + Self.resending ? $0 : nil
+          }
+          consumes[call.operation] = (call.client, wait?.lowerBound ?? timed.at)
         }
       case .completed(let operation, .ok):
+        if let (client, since) = cancels.removeValue(forKey: operation) {
+          cancelWaits[client] = since...timed.at
+        }
         guard let (client, since) = consumes.removeValue(forKey: operation) else { continue }
-        // A failure that began earlier did not affect a consume that was answered soon.
+        // A failure that began long before did not affect a consume that was answered soon.
         let isSlow = timed.at - since >= Self.resending
-        guard
-          failures.during(from: since, to: timed.at).contains(where: { isSlow || $0.from >= since })
-        else { continue }
+        let meanwhile = failures.during(from: since, to: timed.at)
+        guard meanwhile.contains(where: { isSlow || $0.from + Self.resending >= since }) else {
+          continue
+        }
         exposedUntil[client] = timed.at + Self.resending
       case .delivered(let delivery) where delivery.queue == queue:
         guard let client = owners[delivery.receipt.session], let end = exposedUntil[client],

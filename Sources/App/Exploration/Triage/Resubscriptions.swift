@@ -100,13 +100,14 @@ struct Resubscriptions {
         !messages.isEmpty && messages.allSatisfy { $0.map(explained.contains) == true }
       }
       switch guarantee {
-      case .flaggedRedelivery, .noResurrection, .exclusiveHold, .queueLimits:
+      case .flaggedRedelivery, .noResurrection, .exclusiveHold:
         return areAll(in: repeated)
       case .deadLetterOrder:
         // A second copy can overtake any message.
         return !witnesses.isEmpty && witnesses.allSatisfy(namesRepeatedMessage)
       case .channelOrder: return areAll(in: skipped)
-      case .linearizableFIFO, .linearizableBag: return areAll(in: repeated.union(skipped))
+      case .linearizableFIFO, .linearizableBag, .queueLimits:
+        return areAll(in: repeated.union(skipped))
       // Such deliveries can use up the prefetch of the one active consumer.
       case .progress: return hasSkippedFirst
       case .eventualDrain, .noOrphans:

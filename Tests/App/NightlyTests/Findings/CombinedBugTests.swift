@@ -186,6 +186,9 @@ import Testing
     stall.client = ClientID(starved)
     let recent = RecentSubscriptions(of: Self.queue, in: events, under: effects)
     #expect(recent.explain([stall]) == isExplained)
+    // Without a stall, a later subscription does not matter.
+    let isAnyRecent = fault == "kill" && seconds.contains { (10...20).contains($0) }
+    #expect(recent.explain([]) == isAnyRecent)
   }
 
   @Test(arguments: [(true, "60.31", true), (false, "60.31", false), (true, "60.60", false)])

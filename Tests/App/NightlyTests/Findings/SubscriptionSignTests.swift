@@ -28,8 +28,8 @@ import Testing
   }
 
   /// A node is killed at 10 s, and the consume is answered within half a second.
-  @Test(arguments: [(9_800, true), (10_200, false)])
-  func aQuickConsumeMeetsOnlyAFailureThatBeginsMeanwhile(start: Int, isExposed: Bool) throws {
+  @Test(arguments: [(9_800, true), (10_200, true), (12_500, false)])
+  func aQuickConsumeMeetsOnlyTheStartOfAFailure(start: Int, isExposed: Bool) throws {
     let (run, effects) = try killAtTenSeconds()
     let steps: [(Int, Event)] = [
       (0, Self.opening), (start, Self.call(0, .cancel)),
@@ -37,6 +37,21 @@ import Testing
       (start + 500, .completed(OperationID(1), .ok(.accepted))), (start + 500, Self.delivery(0)),
     ]
     let events = steps.map { TimedEvent(at: run.time(0) + .milliseconds($0), $1) }
+    let found = ResentSettlements(of: Self.queue, in: events, under: effects)
+    #expect(found.messages.isEmpty == !isExposed)
+  }
+
+  /// A node is killed at 10 s. The cancel waits from 9 s to 13 s, and the consume does not wait.
+  @Test(arguments: [(13, true), (15, false)])
+  func aConsumeDirectlyAfterASlowCancelIsExposed(start: Int, isExposed: Bool) throws {
+    let (run, effects) = try killAtTenSeconds()
+    let steps: [(Int, Event)] = [
+      (0, Self.opening), (9, Self.call(0, .cancel)),
+      (13, .completed(OperationID(0), .ok(.accepted))),
+      (start, Self.call(1, .consume(prefetch: 1))),
+      (start, .completed(OperationID(1), .ok(.accepted))), (start, Self.delivery(0)),
+    ]
+    let events = steps.map { TimedEvent(at: run.time($0), $1) }
     let found = ResentSettlements(of: Self.queue, in: events, under: effects)
     #expect(found.messages.isEmpty == !isExposed)
   }
