@@ -14,7 +14,7 @@ from pathlib import Path
 import pika  # type: ignore[import]
 
 QUEUES = [f"requeued-{number}-{time.time_ns()}" for number in range(9)]
-LIMIT = {} if "--control" in sys.argv else {"x-delivery-limit": 1_000_000}
+LIMIT: dict[str, int | str] = {} if "--control" in sys.argv else {"x-delivery-limit": 1_000_000}
 
 
 def requeue_in_a_loop(queue: str) -> None:
