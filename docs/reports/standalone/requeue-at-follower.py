@@ -10,11 +10,14 @@ import sys
 import threading
 import time
 from pathlib import Path
+from typing import Any
 
 import pika  # type: ignore[import]
 
 QUEUES = [f"requeued-{number}-{time.time_ns()}" for number in range(9)]
-LIMIT: dict[str, int | str] = {} if "--control" in sys.argv else {"x-delivery-limit": 1_000_000}
+ARGUMENTS: dict[str, Any] = {"x-queue-type": "quorum"}
+if "--control" not in sys.argv:
+    ARGUMENTS["x-delivery-limit"] = 1_000_000
 
 
 def requeue_in_a_loop(queue: str) -> None:
@@ -30,7 +33,7 @@ with pika.BlockingConnection(pika.ConnectionParameters("n1")) as connection:
     setup = connection.channel()
     setup.confirm_delivery()
     for name in QUEUES:
-        setup.queue_declare(name, durable=True, arguments={"x-queue-type": "quorum", **LIMIT})
+        setup.queue_declare(name, durable=True, arguments=ARGUMENTS)
         for _ in range(20):
             setup.basic_publish("", name, b"message")
         threading.Thread(target=requeue_in_a_loop, args=[name], daemon=True).start()
