@@ -196,7 +196,7 @@ import Testing
     var stall = finding("progress")
     (stall.others, stall.hasErrorWithoutCrash) = ([other], other == "no-internal-errors")
     let match = KnownMatch(stall, version: "4.3.6") {
-      ![.singleMember, .redeclares, .resubscriptions].contains($0)
+      ![.fewMembers, .redeclares, .resubscriptions].contains($0)
     }
     #expect(match.isComplete == isComplete)
   }

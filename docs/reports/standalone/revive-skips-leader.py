@@ -1,6 +1,6 @@
-"""A quorum queue with one member stays down after its node leaves maintenance mode.
+"""A quorum queue with one or two members stays down after its leader's node leaves maintenance mode.
 
-Start it with run.sh. With --control, the queue has three members.
+Start it with run.sh. With --two, the queue has two members, and with --control three.
 """
 
 import subprocess
@@ -9,7 +9,7 @@ import time
 
 import pika  # type: ignore[import]
 
-MEMBERS = 3 if "--control" in sys.argv else 1
+MEMBERS = 3 if "--control" in sys.argv else 2 if "--two" in sys.argv else 1
 QUEUE = f"members-{MEMBERS}"
 
 with pika.BlockingConnection(pika.ConnectionParameters("n1")) as connection:

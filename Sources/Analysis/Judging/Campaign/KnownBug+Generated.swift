@@ -17,18 +17,21 @@ extension KnownBug {
       symptoms: [.atLeastOnce], conditions: [.transactions], signs: [.rejectedCommits]),
     KnownBug(
       scenario: "revive-skips-leader",
-      title: "A quorum queue with one member stays down after maintenance mode",
+      title: "A quorum queue with one or two members stays down after maintenance mode",
       links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
       cause: "Reviving a node restarts only the members of queues whose leader is elsewhere.",
-      symptoms: [.eventualDrain, .progress, .noInternalErrors, .queueLimits, .replicasAgree],
-      conditions: [.fault(.drain), .singleMember], signs: [.downSinceMaintenance]),
+      symptoms: [
+        .eventualDrain, .progress, .noInternalErrors, .queueLimits, .replicasAgree,
+        .confirmProtocol,
+      ],
+      conditions: [.fault(.drain), .fewMembers], signs: [.downSinceMaintenance]),
     KnownBug(
       scenario: "revive-skips-leader",
-      title: "A quorum queue with one member stays down after maintenance mode",
+      title: "A quorum queue with one or two members stays down after maintenance mode",
       links: [], versions: "seen on 3.13.7", fixedIn: [4, 1], isCauseConfirmed: false,
       cause: "Before 4.1, each attempt to consume from it also crashes a channel.",
       symptoms: [.cleanLogs], crashSite: "rabbit_quorum_queue:consume",
-      conditions: [.fault(.drain), .singleMember, .crashReason("{badmatch,{error,")],
+      conditions: [.fault(.drain), .fewMembers, .crashReason("{badmatch,{error,")],
       signs: [.downSinceMaintenance]),
     KnownBug(
       scenario: "waiting-under-same-tag",

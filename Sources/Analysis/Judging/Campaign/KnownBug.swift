@@ -22,8 +22,8 @@ package struct KnownBug: Hashable, Sendable {
     case nodeWithoutReplica
     /// A node failed, or leaders were moved, either of which replaces a classic queue's process.
     case queueRestart
-    /// The queue had one member.
-    case singleMember
+    /// The queue was declared with one or two members.
+    case fewMembers
     /// The queue had a combination of behaviours.
     case behaviours
     /// It had publishers that use transactions, or an operator who deletes and declares it.
@@ -92,7 +92,7 @@ package struct KnownBug: Hashable, Sendable {
     case errorsDuringDelete
     /// Each publish that got no answer was written during a delete.
     case unansweredDuringDelete
-    /// The queue failed only from the maintenance of its one node until that node's next boot.
+    /// The queue failed only from the maintenance of its leader's node until that node's next boot.
     case downSinceMaintenance
     /// Each message that was repeated, late or left unacked met a resubscription.
     case resubscribedWithDeliveries

@@ -185,13 +185,15 @@ extension BugEvidence {
 
   func isDownSinceMaintenance(_ queue: QueueResult) -> Bool {
     let won = "queue '\(queue.description.name)' in vhost"
-    let leaders = log.filter { $0.line.contains(won) && $0.line.contains("-> leader in term") }
-      .map(\.node).uniqued()
     let failures = queue.deciding.filter { $0 != .cleanLogs && queue.violates($0) }
       .flatMap { queue.finding($0)?.witnesses ?? [] }
-    return leaders.count == 1
-      && OperatorOutages.outlastMaintenance(
-        failures.map(\.to), log: log.filter { $0.node == leaders[0] }.map { ($0.at, $0.line) })
+    let first = failures.map(\.to).min() ?? .always
+    let election = log.last {
+      $0.at <= first && $0.line.contains(won) && $0.line.contains("-> leader in term")
+    }
+    guard let leader = election?.node else { return false }
+    return OperatorOutages.outlastMaintenance(
+      failures.map(\.to), log: log.filter { $0.node == leader }.map { ($0.at, $0.line) })
   }
 }
 

@@ -251,7 +251,7 @@ struct Triage {
       return faults.contains {
         $0.interruptsNode || $0.disconnectsPeers || [.transferLeader, .drain].contains($0)
       }
-    case .singleMember: return queues.contains { $0.groupSize == 1 }
+    case .fewMembers: return queues.contains { (1...2).contains($0.groupSize) }
     case .behaviours: return queues.contains { $0.usage != nil }
     case .transactions: return queues.contains { !plan.transactionalPublishers(of: $0.id).isEmpty }
     case .resubscriptions:
