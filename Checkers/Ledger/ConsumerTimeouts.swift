@@ -5,9 +5,9 @@ import Record
 /// When a consumer timeout can have requeued a delivery whose consumer stayed connected; instants
 /// in nanoseconds.
 ///
-/// The broker's clock starts before the client receives the message, and its cancel may arrive after
-/// the redelivery. The tolerance for both is half the timeout, and at most one second. The clock
-/// also runs while a disturbance holds up the delivery or its ack.
+/// The broker's clock starts before the client receives the message, and its cancel may arrive
+/// after the redelivery. The tolerance for both is half the timeout, and at most one second. The
+/// clock also runs while a disturbance holds up the delivery or its ack.
 struct ConsumerTimeouts {
   private let record: HistoryRecord
   private let life: SignsOfLife
@@ -20,7 +20,7 @@ struct ConsumerTimeouts {
     disturbances = record.criteria.rules.faultsReachChannels ? effects.only(.disturbances) : .init()
   }
 
-  /// At the first timeout the broker cancels the consumer, and may requeue its other deliveries too.
+  /// At the first timeout the broker cancels the consumer, and may requeue its other deliveries.
   func expiry(of hold: Hold) -> Int64 {
     let queue = record.queues[Int(hold.queue)]
     guard let timeout = record.criteria.consumerTimeouts[queue.id] else { return .max }

@@ -62,7 +62,7 @@ package struct ProgressChecker: RecordChecker {
     let findings = monitor.queues.enumerated().map { place, queue in
       Self(criteria: criteria, shared: shared).finding(
         of: queue, byQueue[place] ?? [], isPolled: monitor.condition.isPolled,
-        deadline: plan.progressDeadline
+        deadline: monitor.condition.progressDeadline
       ).doubting(for: unrecovered[place]?.first?.witness).exempting(
         [
           ExemptionCount(.rejectedPublishes, count: monitor.acceptedNacks[place], hasEvidence: true)

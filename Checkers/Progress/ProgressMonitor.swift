@@ -46,7 +46,7 @@ struct ProgressMonitor: Sendable {
   private let alarms: AlarmLog
   private let origin: Int64
   private let record: HistoryRecord
-  private let deadline: Duration
+  private var deadline: Duration { condition.progressDeadline }
   /// By queue: whether a nack is a proper answer, because it or a queue with the same binding
   /// rejects publishes when it is full.
   private var expectsNacks: [Bool] = []
@@ -71,7 +71,6 @@ struct ProgressMonitor: Sendable {
     let (index, header) = (record.index, record.header)
     (self.record, rules, alarms) = (record, record.criteria.rules, record.criteria.alarms)
     origin = header.originUnixNanoseconds
-    deadline = plan.progressDeadline
     let rejecting = Set(
       plan.queues.filter(\.dropPolicy.rejectsPublishes).map { $0.options.fanOut ?? $0.id })
     acceptedNacks = Array(repeating: 0, count: header.queues.count)

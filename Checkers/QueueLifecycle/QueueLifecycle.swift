@@ -88,7 +88,7 @@ package struct QueueLifecycle: Checker {
       let place = try index.place(of: queue)
       templates[place].isHealthy = event.kind != .undrained || event.emptiness?.isWell == true
       templates[place].isAttached = event.passive != nil
-    case .queueOperation where event.dropReport == nil:
+    case .queueOperation where event.dropReport == nil && event.stormFault == nil:
       guard case .churn(let operation)? = event.evidence, let node = event.node,
         let queue = event.queue
       else { throw CheckerFailure("a queue operation at \(now.text) lacks its queue or node") }

@@ -4,42 +4,34 @@ import Operations
 /// One application of a Raft entry by one replica: a line of a trace.
 struct AppliedEntry: Sendable {
   /// What the command does with a message.
-  enum Action: String, Sendable {
+  enum Action: String, Sendable, CaseIterable {
     case enqueue, requeue, other
     /// An enqueue whose sequence number is not its publisher's next.
     case ignored
   }
 
-  let node: NodeID
-  let action: Action
   let index: Int
   let term: Int
   /// When the leader appended it, by the leader's clock.
   let unixMilliseconds: Int
+  /// A trace has millions of entries, so the fields that few readers need stay in its text.
+  private let file: [UInt8]
+  private let removalsStart: UInt32
+  let node: NodeID
   let commandDigest: UInt32
   /// Of the state before the command; 0 if it is unknown.
   let stateDigest: UInt32
-  /// The indexes of the delivered messages that the previous entry removed.
-  let removed: [Int]
-  /// How many messages the previous entry removed from the head of the backlog.
-  let droppedCount: Int
-  /// Whether a state around the previous entry was too large to copy, so that its removals are
-  /// unknown.
-  let isSampled: Bool
-  /// Whether the replica applied it while it led the entry's term.
-  var isCommittedByItsLeader = false
   /// The client that stands for the message's publisher in a bound queue.
   var copy: ClientID?
-  /// The ID of the message, or the text of another command.
-  let subject: ArraySlice<UInt8>
+  let action: Action
+  /// Whether the replica applied it while it led the entry's term.
+  var isCommittedByItsLeader = false
 
-  /// `fields` are those of a line after its number. Nil if they are malformed.
-  init?(_ fields: ArraySlice<ArraySlice<UInt8>>, on node: NodeID) {
-    let first = fields.startIndex
-    guard fields.count == 9, let action = Action(rawValue: fields[first].text),
-      let index = fields[first + 2].number, let term = fields[first + 3].number,
-      let time = fields[first + 4].number, let command = fields[first + 5].number,
-      let state = fields[first + 6].number
+  /// Reads the fields of a line after its queue. Nil if they are malformed.
+  init?(_ action: Action, _ fields: inout TraceFields, on node: NodeID) {
+    guard let index = fields.number(), let term = fields.number(), let time = fields.number(),
+      let command = fields.number(), let state = fields.number(), let removals = fields.next(),
+      fields.next() != nil, fields.isAtEnd, let start = UInt32(exactly: removals.lowerBound)
     else { return nil }
     self.node = node
     self.action = action
@@ -48,11 +40,30 @@ struct AppliedEntry: Sendable {
     unixMilliseconds = time
     commandDigest = UInt32(truncatingIfNeeded: command)
     stateDigest = UInt32(truncatingIfNeeded: state)
-    let removals = fields[first + 7].split(separator: UInt8(ascii: ","))
-    removed = removals.compactMap(\.number)
-    isSampled = fields[first + 7].first == UInt8(ascii: "?")
-    droppedCount = removals.last { $0.first == UInt8(ascii: "+") }?.dropFirst().number ?? 0
-    subject = fields[first + 8]
+    file = fields.file
+    removalsStart = start
+  }
+
+  private var removals: ArraySlice<UInt8> {
+    file[Int(removalsStart)...].prefix { $0 != UInt8(ascii: "\t") }
+  }
+
+  /// The indexes of the delivered messages that the previous entry removed.
+  var removed: [Int] { removals.split(separator: UInt8(ascii: ",")).compactMap(\.number) }
+
+  /// How many messages the previous entry removed from the head of the backlog.
+  var droppedCount: Int {
+    removals.split(separator: UInt8(ascii: ",")).last { $0.first == UInt8(ascii: "+") }?
+      .dropFirst().number ?? 0
+  }
+
+  /// Whether a state around the previous entry was too large to copy, so that its removals are
+  /// unknown.
+  var isSampled: Bool { file[Int(removalsStart)] == UInt8(ascii: "?") }
+
+  /// The ID of the message, or the text of another command.
+  var subject: ArraySlice<UInt8> {
+    file[(removals.endIndex + 1)...].prefix { $0 != UInt8(ascii: "\n") }
   }
 
   /// Nil for another command, and for a message that Stoat's clients did not publish.

@@ -20,22 +20,22 @@ struct LogComparison {
   let replicaCount: Int
 
   init(_ entries: [AppliedEntry]) {
-    var first: [Int: Int] = [:]
-    var compared: Set<Int> = []
+    let first = FirstApplications(entries).first
+    var isCompared = [Bool](repeating: false, count: entries.count)
     var replicas: Set<NodeID> = []
-    for (place, entry) in entries.enumerated() {
-      replicas.insert(entry.node)
-      guard let other = first[entry.index].map({ entries[$0] }) else {
-        first[entry.index] = place
-        continue
+    for place in entries.indices {
+      if place == 0 || entries[place - 1].node != entries[place].node {
+        replicas.insert(entries[place].node)
       }
-      compared.insert(entry.index)
-      guard let found = Divergence(between: other, entry) else { continue }
+      let other = Int(first[place])
+      if other == place { continue }
+      isCompared[other] = true
+      guard let found = Divergence(between: entries[other], entries[place]) else { continue }
       if divergence.map(found.precedes) ?? true { divergence = found }
     }
-    let cause = divergence.flatMap { first[$0.index] }.map { entries[$0] }
+    let cause = divergence.flatMap { found in entries.first { $0.index == found.index } }
     divergence?.cause = cause
-    comparedCount = compared.count
+    comparedCount = isCompared.count { $0 }
     replicaCount = replicas.count
   }
 }

@@ -42,8 +42,8 @@ package struct LossLocator {
   func hasEveryEntry(of queue: String) -> Bool {
     applied.gap == nil
       && applied.logs(of: queue).allSatisfy { log in
-        let indexes = Set(log.map(\.index))
-        return indexes.max() == indexes.count
+        let ordered = FirstApplications(log).ordered
+        return ordered.last.map { log[Int($0)].index } == ordered.count
       }
   }
 
@@ -116,8 +116,7 @@ package struct LossLocator {
   private static func drops(in entries: [AppliedEntry], besides removals: [Int: [AppliedEntry]])
     -> [(index: Int, entry: AppliedEntry)]
   {
-    var seen: Set<Int> = []
-    let log = entries.filter { seen.insert($0.index).inserted }.sorted { $0.index < $1.index }
+    let log = FirstApplications(entries).ordered.map { entries[Int($0)] }
     guard log.last?.index == log.count, !log.contains(where: \.isSampled) else { return [] }
     var backlog: [Int] = []
     var drops: [(index: Int, entry: AppliedEntry)] = []

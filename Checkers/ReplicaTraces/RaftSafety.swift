@@ -47,8 +47,7 @@ struct RaftSafety {
       [.voted, .leader].contains($0.kind) && hasLostData($0)
     }
     let firstUnsafeTerm = amnesiacTerms.map(\.term).min() ?? .max
-    let commits = trace.entries.filter(\.isCommittedByItsLeader).grouped(by: \.term).compactMap(
-      \.last)
+    let commits = Self.lastCommits(among: trace.entries)
     let safeElections = trace.elections.filter { $0.term < firstUnsafeTerm }
     for election in safeElections { checkElection(election, in: trace) }
     checkLogs(of: safeElections, contain: commits)
@@ -56,6 +55,16 @@ struct RaftSafety {
       checkMembers(after: install, in: trace)
     }
     for replica in trace.replicas { checkVotes(of: replica, hasLostData: hasLostData) }
+  }
+
+  /// The last entry that each term's leader applied.
+  private static func lastCommits(among entries: [AppliedEntry]) -> [AppliedEntry] {
+    var last: [AppliedEntry] = []
+    for entry in entries where entry.isCommittedByItsLeader {
+      if last.last?.term == entry.term { last.removeLast() }
+      last.append(entry)
+    }
+    return last.grouped(by: \.term).compactMap(\.last)
   }
 
   private mutating func add(_ failure: RaftFailure, _ event: RaftEvent, _ text: String) {

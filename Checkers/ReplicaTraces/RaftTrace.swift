@@ -26,8 +26,7 @@ struct RaftTrace {
     self.replicas = replicas
     elections = events.filter { $0.kind == .leader }.grouped { [$0.term, Int($0.node.rawValue)] }
       .map { $0[0] }.sorted { $0.term < $1.term }
-    var seen: Set<Int> = []
-    log = entries.filter { seen.insert($0.index).inserted }.sorted { $0.index < $1.index }
+    log = FirstApplications(entries).ordered.map { entries[Int($0)] }
     changes = log.compactMap { entry in entry.nodes(of: "members").map { (entry, $0) } }
   }
 

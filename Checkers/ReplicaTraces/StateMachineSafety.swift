@@ -68,6 +68,11 @@ package struct StateMachineSafety: RecordChecker {
     ) { event in
       restarts.contains { $0.node == event.node && $0.unixMilliseconds <= event.unixMilliseconds }
     }
-    return safety.violations.filter { $0.raftFailure.map(applied.blindSpots.mayCause) != true }
+    // The first broken step is the cause of what follows. Lost data may be the cause of that.
+    let steps = applied.steps(of: queue.name).filter { step in
+      !restarts.contains { $0.unixMilliseconds <= step.unixMicroseconds / 1_000 }
+    }
+    return steps.violations(in: queue.name, origin: header.originUnixNanoseconds)
+      + safety.violations.filter { $0.raftFailure.map(applied.blindSpots.mayCause) != true }
   }
 }

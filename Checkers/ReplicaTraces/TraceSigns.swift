@@ -1,4 +1,4 @@
-import Environment
+package import Environment
 package import Harness
 package import Operations
 
@@ -18,6 +18,9 @@ package struct TraceSigns {
     package static let deletes = Removals(rawValue: 4)
   }
 
+  package let steps: StepSigns
+  /// When a replica restarted or installed a snapshot, after which it repeats deliveries.
+  package let replays: [(node: NodeID, at: Instant)]
   private let entries: [AppliedEntry]
   private let queue: String
   private let locator: LossLocator
@@ -28,14 +31,22 @@ package struct TraceSigns {
   /// By the index of a message: the entries that report its removal by the entry before them.
   private var removals: [Int: [AppliedEntry]] = [:]
 
-  /// By the name of a queue.
-  package static func all(in traces: ReplicaTraces, of queues: [String]) -> [String: TraceSigns] {
+  /// By the name of a queue. `origin` is the start of the history in Unix nanoseconds.
+  package static func all(in traces: ReplicaTraces, of queues: [String], origin: Int64 = 0)
+    -> [String: TraceSigns]
+  {
     let applied = AppliedEntries(traces)
-    return queues.reduce(into: [:]) { $0[$1] = TraceSigns(of: $1, in: applied) }
+    return queues.reduce(into: [:]) { $0[$1] = TraceSigns(of: $1, in: applied, origin: origin) }
   }
 
-  private init(of queue: String, in applied: AppliedEntries) {
+  private init(of queue: String, in applied: AppliedEntries, origin: Int64) {
     self.queue = queue
+    steps = StepSigns(applied.steps(of: queue), origin: origin)
+    let events = applied.events(of: queue)
+    let installs = RaftTrace(entries: [], events: events).installs
+    replays = (installs + events.filter { $0.kind == .recovered }).map {
+      ($0.node, Instant(unixMilliseconds: $0.unixMilliseconds, origin: origin))
+    }
     locator = LossLocator(applied)
     entries = applied.logs(of: queue).last ?? []
     divergence = LogComparison(entries).divergence

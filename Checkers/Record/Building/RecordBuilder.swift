@@ -173,7 +173,9 @@ package struct RecordBuilder: Sendable {
       try settle(settlement)
     case .answered(let answer): try receive(answer)
     case .returned(let session, let message): try receiveReturn(of: message, on: session)
-    case .broker(let seen) where seen.kind == .queueOperation: try countSideClient(seen)
+    case .broker(let seen) where seen.kind == .queueOperation:
+      record.faults.observe(event)
+      try countSideClient(seen)
     default:
       try observeCluster(event)
       keep(event, beginsDisturbance: disturbs)

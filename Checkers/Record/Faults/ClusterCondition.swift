@@ -18,6 +18,7 @@ package struct ClusterCondition: Sendable {
   }
 
   private var nodes: [Node]
+  private let plannedDeadline: Duration
   private let blockingSyncs: Set<QueueID>
   private var leaders: [QueueID: [NodeID]] = [:]
   private var synchronising: Set<QueueID> = []
@@ -33,6 +34,7 @@ package struct ClusterCondition: Sendable {
   package init(_ plan: LivenessPlan, nodes: [NodeID]) {
     self.nodes = nodes.map { Node(id: $0) }
     faults = FaultExposure(plan)
+    plannedDeadline = plan.progressDeadline
     blockingSyncs = Set(
       plan.queues.filter { $0.kind == .mirrored && $0.mirroring.syncMode == .automatic }.map(\.id))
   }
@@ -96,6 +98,12 @@ package struct ClusterCondition: Sendable {
 
   private static func agree(_ group: [Node]) -> Bool {
     group.allSatisfy { node in !group.contains { node.missing.contains($0.id) } }
+  }
+
+  /// How long a client of a healthy node may go without progress, after the faults so far.
+  package var progressDeadline: Duration {
+    let hasOnlyStorms = faults.includes { $0 == .storm } && !faults.includes { $0 != .storm }
+    return hasOnlyStorms ? LivenessPlan.stormDeadline : plannedDeadline
   }
 
   /// Whether the state of every node is known.

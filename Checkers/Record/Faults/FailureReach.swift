@@ -21,10 +21,17 @@ package struct FailureReach {
     // Only a mirrored queue stays split for as long as Mnesia does, and any partition can split it.
     if queue.kind == .mirrored { return ofMirrored }
     guard let node else { return ofOthers }
-    let cuts = ofOthers.only([.linkCut]).incidents
+    let cuts = ofOthers.only([.linkCut]).incidents.filter { !$0.isOfStorm }
     return FaultEffects(
-      ofOthers.incidents.compactMap {
-        $0.effect == .linkCut ? part(of: $0, among: cuts, between: queue, and: node) : $0
+      ofOthers.incidents.compactMap { incident in
+        guard incident.effect == .linkCut else { return incident }
+        guard incident.isOfStorm else {
+          return part(of: incident, among: cuts, between: queue, and: node)
+        }
+        // A cut between other nodes reaches this one only through an election.
+        var cut = incident
+        if !cut.nodes.contains(node) { (cut.effect, cut.nodes) = (.leaderMoved, []) }
+        return cut
       })
   }
 
@@ -48,6 +55,7 @@ package struct FailureReach {
     return mayBlockMetadata(on: node, in: period)
       || current.contains { fault in
         switch fault.effect {
+        case .linkCut where fault.isOfStorm, .leaderMoved where fault.isOfStorm: return true
         case .connectionBroken: return fault.nodes.isEmpty || fault.nodes.contains(node)
         // A delay causes an error only through a timeout.
         case .delayed: return start < end.earlier(by: FaultEffects.transit)
@@ -66,7 +74,7 @@ package struct FailureReach {
   /// Whether a node may have been cut off, or half of the nodes away.
   private func mayBlockMetadata(on node: NodeID, in period: ClosedRange<Instant>) -> Bool {
     let away = ofOthers.only([.linkCut, .nodeStopped])
-      .during(from: period.lowerBound, to: period.upperBound)
+      .during(from: period.lowerBound, to: period.upperBound).filter { !$0.isOfStorm }
     return away.contains { $0.nodes.isEmpty || $0.nodes.contains(node) }
       || Set(away.flatMap(\.nodes)).count * 2 >= tracker.nodeCount
   }

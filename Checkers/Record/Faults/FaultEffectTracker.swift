@@ -8,6 +8,7 @@ package struct FaultEffectTracker: Sendable {
   let nodeCount: Int
   private var planned: PlannedIncidents
   private var observed: ObservedIncidents
+  private var storms = StormIncidents()
   private var unrecorded: [Incident] = []
   private var mirrors: MirrorTracker?
 
@@ -37,8 +38,13 @@ package struct FaultEffectTracker: Sendable {
   @usableFromInline
   package mutating func observeCluster(_ event: TimedEvent) -> Bool {
     switch event.event {
+    case .fault(let fault) where fault.name == FaultKind.storm.rawValue:
+      storms.observe(fault, at: event.at)
+    case .broker(let seen) where seen.kind == .queueOperation:
+      storms.observe(seen)
+      return false
     case .fault(let fault): planned.observe(fault, at: event.at)
-    case .broker(let seen) where seen.kind != .queueOperation && seen.kind != .logged:
+    case .broker(let seen) where seen.kind != .logged:
       observed.observe(seen, at: event.at, planned: FaultEffects(planned.incidents))
       planned.isPolled = observed.isPolled
     case .phase(.load): unrecorded = plan.unrecordedEffects.map { Incident($0, from: event.at) }
@@ -129,8 +135,13 @@ package struct FaultEffectTracker: Sendable {
 
   /// When the last of these effects had settled, as far as the history has come.
   package func settled(_ effects: [FaultEffect], in scope: EffectScope = .cluster) -> Instant {
-    [planned.incidents, observed.incidents, unrecorded].joined().lazy
-      .filter { effects.contains($0.effect) && scope.includes($0) }.map(\.settled).max() ?? .always
+    let others = [planned.incidents, observed.incidents, unrecorded].joined().lazy
+      .filter { effects.contains($0.effect) && scope.includes($0) }.map(\.settled).max()
+    let meetsStorms =
+      (scope.type ?? .quorum) == .quorum
+      && FaultKind.storm.effects.contains(where: effects.contains)
+    let afterStorms = !meetsStorms ? .always : storms.isInForce ? .never : storms.settled
+    return max(others ?? .always, afterStorms)
   }
 
   package var effects: FaultEffects { effects(observing: observed.incidents) }
@@ -156,8 +167,10 @@ package struct FaultEffectTracker: Sendable {
     var all = planned.incidents + seen + unrecorded
     all += all.compactMap(minorityFailures(among: all).restart)
     let isOnEveryNode = plan.queues.allSatisfy { $0.groupSize == 0 || $0.groupSize >= nodeCount }
-    guard isOnEveryNode, !planned.hasChangedMembers else { return FaultEffects(all) }
-    return FaultEffects(all.flatMap(minorityFailures(among: all).splitAtFailover))
+    if isOnEveryNode, !planned.hasChangedMembers {
+      all = all.flatMap(minorityFailures(among: all).splitAtFailover)
+    }
+    return FaultEffects(all + storms.incidents)
   }
 
   private func minorityFailures(among incidents: [Incident]) -> MinorityFailures {

@@ -18,6 +18,9 @@ package struct Incident: Hashable, Sendable {
   package var settled = Instant.never
   /// When it was definitely in force; nil if it is only possible.
   package var verified: ClosedRange<Instant>?
+  /// Whether it happened inside the nodes, to quorum queues alone. The nodes of such a cut are its
+  /// two ends.
+  package var isOfStorm = false
 
   package init(_ effect: FaultEffect, from: Instant) {
     self.effect = effect
@@ -103,7 +106,7 @@ package struct FaultEffects: Hashable, Sendable {
 
   /// Without the leader changes that only polls showed. A queue that keeps crashing has those too.
   package var withoutElections: FaultEffects {
-    FaultEffects(incidents.filter { $0.effect != .leaderMoved || $0.queue == nil })
+    FaultEffects(incidents.filter { $0.effect != .leaderMoved || $0.queue == nil || $0.isOfStorm })
   }
 
   package func occur(from start: Instant, to end: Instant = .never) -> Bool {
@@ -125,18 +128,19 @@ package struct FaultEffects: Hashable, Sendable {
     return incidents.reduce(due) { $1.overlaps(from: start, to: due) ? max($0, $1.settled) : $0 }
   }
 
-  /// The same with overlapping leader changes of one queue type as one incident, so that its size
-  /// does not grow with the number of queues.
+  /// The same with overlapping leader changes of one queue type as one incident, and likewise each
+  /// effect of a storm, so that its size does not grow with the number of queues.
   package var merged: FaultEffects {
     var result: [Incident] = []
     for var incident in incidents {
-      guard incident.effect == .leaderMoved, incident.queue != nil else {
+      guard incident.effect == .leaderMoved || incident.isOfStorm, incident.queue != nil else {
         result.append(incident)
         continue
       }
       incident.queue = nil
+      if incident.isOfStorm { (incident.nodes, incident.isOfStorm) = ([], false) }
       let place = result.lastIndex {
-        $0.effect == .leaderMoved && $0.nodes.isEmpty && $0.queueTypes == incident.queueTypes
+        $0.effect == incident.effect && $0.nodes.isEmpty && $0.queueTypes == incident.queueTypes
       }
       if let place, result[place].overlaps(from: incident.from, to: incident.settled) {
         result[place].from = min(result[place].from, incident.from)

@@ -53,6 +53,8 @@ extension SetupChange.Kind {
       "From RabbitMQ 4.0 on, a quorum queue with the default limit drops a message after 20 "
         + "redeliveries."
     case .witness: "Dead-lettering adds load, and can change how a queue drops messages."
+    case .storm:
+      "Faults are far more frequent than in production. Confirm a finding with Ra's own timers."
     case .tracing: "That lowers their throughput, and can hide or expose a race."
     case .erlang: "Repeat a finding on a supported Erlang before you report it."
     case .netTick: "It decides how soon nodes detect a partition, and so how long an outage lasts."

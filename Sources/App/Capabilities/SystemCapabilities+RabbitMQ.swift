@@ -78,6 +78,12 @@ extension SystemCapabilities {
         effect: effect)
       remove(.fault(.checkpoint), because: lack)
     }
+    if !release.has(.storms) {
+      let lack = Limitation(
+        "the storm's hooks do not match RabbitMQ \(release)",
+        remedy: "use a version \(RabbitMQFeature.storms.releases)", effect: effect)
+      remove(.fault(.storm), because: lack)
+    }
     if !release.has(.negativeLimits) {
       let lack = Limitation(
         "turns the limit off only in versions \(RabbitMQFeature.negativeLimits.releases); "

@@ -25,7 +25,7 @@ struct DraftBuilder {
     if draft.steps.contains(where: { $0.fault.kind == .replaceNode }) {
       draft.simulator?[.muteLeaders] = 0
     }
-    let lastStep = draft.steps.map(\.trigger.latest).max() ?? .zero
+    let lastStep = draft.steps.map(\.latestAction).max() ?? .zero
     // The run repairs what is still broken one second after the last step.
     draft.load = lastStep + .seconds(2)
     guard target.hasMilestones else {

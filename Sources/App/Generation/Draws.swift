@@ -5,7 +5,7 @@ struct Draws {
   /// Independent streams, so that one part's draws do not shift another's.
   enum Stream: UInt64 {
     case cluster = 0x6765_6E01
-    case groups, faults, batches, strandedLeader, crashes, failpoints, suite
+    case groups, faults, batches, strandedLeader, crashes, failpoints, suite, storms
   }
 
   var generator: SeededGenerator

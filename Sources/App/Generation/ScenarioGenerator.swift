@@ -32,6 +32,11 @@ package struct ScenarioGenerator: Sendable {
     var groups = GroupGenerator(
       target: target, nodes: base.nodes, survivesNodeLoss: destroys, seed: seed)
     base.groups = groups.groups()
+    if !destroys, var storms = StormDraws(for: base, on: target, seed: seed) {
+      var builder = DraftBuilder(base, target: target)
+      for episode in storms.episodes() { builder.add(episode) }
+      return builder.draft
+    }
     var stranded = StrandedLeader(on: target, nodes: base.nodes, seed: seed)
     let opening = stranded?.apply(to: &base)
     var builder = DraftBuilder(base, target: target)

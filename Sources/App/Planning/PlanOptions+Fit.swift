@@ -60,6 +60,13 @@ extension PlanOptions {
   /// Every step has to begin before the load is over. The user's `--load` is extended for a step
   /// that waits for its trigger, so it only has to reach the step's earliest start.
   private func checkLoad(of plan: TestPlan) throws {
+    if let storm = plan.schedule.steps.last(where: { $0.fault.kind == .storm }),
+      storm.trigger.occasion == nil, storm.latestAction > plan.load
+    {
+      throw CommandFailure.usage(
+        "the load phase of \(Readable.setting(plan.load)) ends before the storm of step "
+          + "\(storm.id) does, at \(Readable.setting(storm.latestAction)): use a longer --load")
+    }
     let starts =
       load == nil
       ? plan.schedule.steps.map { (step: $0, time: $0.trigger.latest) }

@@ -1,8 +1,11 @@
 import Capabilities
 package import Execution
+import Harness
 import Judging
 import Operations
 package import Planning
+import Program
+import Scenarios
 
 /// A comparison, resolved for one scenario. It makes the request of any seed.
 package struct RunTemplate: Sendable {
@@ -16,6 +19,11 @@ package struct RunTemplate: Sendable {
     var chosen = try input.plan.options(
       on: system, optIn: system.traits.optInTypes, notices: notices)
     if input.checksLiveness { chosen.claimsLiveness = true }
+    if input.system.trace == false,
+      chosen.scenario.steps.contains(where: { $0.fault.kind == .storm })
+    {
+      throw CommandFailure.usage("a storm needs the traces of the replicas: remove --no-trace")
+    }
     var spec = input.system.trace == nil ? system.spec(tracing: chosen) : system.spec
     if input.prefersTraces, input.system.trace == nil, !spec.tracesReplicas, system.canTrace(chosen)
     {

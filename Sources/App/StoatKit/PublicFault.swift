@@ -161,6 +161,7 @@ public enum Fault: Hashable, Sendable {
     case .crash(_, let target), .atCall(.crash, let target, _, _): self = .restart(target.released)
     case .atCall(.hold, let target, _, _), .checkpoint(let target):
       self = .slowLinks(target.released, LinkConditions())
+    case .storm: self = .restart(.all)
     case .atCall(.kill, let target, _, _): self = .kill(target.released)
     }
   }
@@ -169,8 +170,8 @@ public enum Fault: Hashable, Sendable {
 extension FaultStep {
   /// What it does. `corrupt-file` appears as `wipe`, a clock fault, `checkpoint` and
   /// `hold-at-call` as `slowLinks` without conditions, a program's fault and `crash-channel` as
-  /// `resetClients`, the other crashes inside a node as `restart`, and `kill-at-call` as `kill`;
-  /// `faultName` tells them apart.
+  /// `resetClients`, `storm` and the other crashes inside a node as `restart`, and `kill-at-call`
+  /// as `kill`; `faultName` tells them apart.
   public var fault: Fault {
     get { Fault(plannedFault) }
     set { plannedFault = newValue.planned }

@@ -42,6 +42,8 @@ package enum RabbitMQFeature: Hashable, Sendable, CaseIterable {
   case replicaOverviews
   /// A replica of a quorum queue writes a checkpoint on request.
   case forcedCheckpoints
+  /// The hooks of stoat_storm_hooks.erl match its Ra.
+  case storms
   /// A former leader's replica can stall for good after a partition (rabbitmq/ra#508).
   case stallingReplicas
   /// A quorum queue from 3.13 can stop taking snapshots after a restart (rabbitmq-server#16974).
@@ -99,6 +101,7 @@ package enum RabbitMQFeature: Hashable, Sendable, CaseIterable {
     case .shrinkBeforeForgetting: .from([4, 2, 6])
     case .traceableReplicas: .from([3, 13])
     case .forcedCheckpoints: .from([4, 0])
+    case .storms: .from([4, 2])
     case .replicaOverviews: .from([3, 11])
     case .stallingReplicas: .before([4, 0, 7])
     case .stalledSnapshotsAfterUpgrade: .from([4, 3], before: [4, 3, 4])

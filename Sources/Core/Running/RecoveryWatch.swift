@@ -86,7 +86,7 @@ final class RecoveryWatch: Sendable {
     let condition = condition
     guard condition.isPolled else { return nil }
     if let node = condition.absentNode { return "\(node) serves no clients yet" }
-    let needed = plan.progressDeadline + LivenessPlan.margin
+    let needed = condition.progressDeadline + LivenessPlan.margin
     if now - condition.lastChange >= needed { return nil }
     return "testing progress needs \(needed.written) of load in a stable cluster"
   }

@@ -50,9 +50,7 @@ struct RunPhases: Sendable {
     var warnings: [String] = []
     try await awaitSessions()
     try await awaitWitnesses()
-    if plan.schedule.hasFailpoints {
-      try await plan.schedule.prepareFailpoints(on: executor.system)
-    }
+    try await plan.schedule.prepareNodes(of: executor.system)
     try await syncDisks()
     try await pool.enter(.load)
     let operators = executor.plan.queues.compactMap {

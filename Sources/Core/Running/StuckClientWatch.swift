@@ -71,7 +71,7 @@ final class StuckClientWatch: Sendable {
   /// the whole deadline.
   func pendingReason(in condition: ClusterCondition, at now: Instant) -> String? {
     let current = state.withLock { $0 }
-    let observation = plan.progressDeadline + LivenessPlan.margin
+    let observation = condition.progressDeadline + LivenessPlan.margin
     for (description, client) in zip(descriptions, current.clients) {
       // Behaviours make clients wait on purpose. Their queues claim `progress`, which extends the
       // load anyway.

@@ -35,7 +35,7 @@ extension Scenario {
     }
     let load: Duration
     switch ending {
-    case .tail(let tail): load = (resolved.map(\.trigger.latest).max() ?? .zero) + tail
+    case .tail(let tail): load = (resolved.map(\.latestAction).max() ?? .zero) + tail
     case .load(let length): load = stretch.of(length)
     }
     // That name marks the seeds of `stoat simulate`, which run with other settings.

@@ -31,7 +31,7 @@ package enum ScenarioLibrary {
     ].joined())
   private static let otherTexts =
     replicationSuite + machineFaults + [lostDeliveries] + streamAndRoutingBugs + [
-      application, generated, busyLinks, isolatedFollower,
+      application, generated, busyLinks, isolatedFollower, storm,
     ]
   private static let texts = generalTexts + bugReproductions + otherTexts
 

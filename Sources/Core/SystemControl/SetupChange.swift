@@ -5,6 +5,7 @@ package struct SetupChange: Hashable, Sendable {
     case operatorStep = "operator-step"
     case deliveryLimit = "delivery-limit"
     case witness
+    case storm
     case tracing
     case erlang
     case netTick = "net-tick"

@@ -40,7 +40,7 @@ import Testing
   }
 
   @Test func theFormatsOfRules6Open() async throws {
-    for name in ["rules-6", "rules-7", "signs-1", "usage-1"] {
+    for name in ["rules-6", "rules-7", "signs-1", "usage-1", "storm-1"] {
       try await expect(0, ["verify", fixtures + name + ".tar.gz"])
     }
     #expect(try await expect(0, ["check", fixtures + "rules-6.tar.gz"]).contains("only in part"))

@@ -39,9 +39,15 @@ import Workloads
     #expect(streams.contains { $0.traffic.failsOver && !$0.arguments.isEmpty })
   }
 
+  @Test func stormsAreTheOnlyFaultsOfTheirRuns() {
+    let stormy = drafts(.real).map { $0.steps.map(\.fault.kind) }.filter { $0.contains(.storm) }
+    #expect(!stormy.isEmpty && stormy.joined().allSatisfy { $0 == .storm })
+  }
+
   @Test func crashesInsideNodesDisplaceNoOtherFault() {
     var target = Self.target(.real)
     target.kinds = [.stream, .quorum]
+    target.faults.removeAll { $0 == .storm }
     let with = Self.generate(for: target, count: 20).map { $0.steps.map(\.fault.kind) }
     target.faults.removeAll(where: \.staysInsideNode)
     let without = Self.generate(for: target, count: 20).map { $0.steps.map(\.fault.kind) }

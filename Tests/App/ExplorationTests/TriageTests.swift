@@ -196,7 +196,7 @@ import Testing
     var stall = finding("progress")
     (stall.others, stall.hasErrorWithoutCrash) = ([other], other == "no-internal-errors")
     let match = KnownMatch(stall, version: "4.3.6") {
-      ![.fewMembers, .redeclares, .resubscriptions].contains($0)
+      ![.fewMembers, .redeclares, .resubscriptions, .fault(.storm)].contains($0)
     }
     #expect(match.isComplete == isComplete)
   }
@@ -213,7 +213,7 @@ import Testing
 
   @Test func aKnownCrashDoesNotExplainALossBesideIt() {
     let match = KnownMatch(finding("at-least-once", at: "ra_lib:unwrap/1"), version: "4.3.6") {
-      ![.transactions, .redeclares, .resubscriptions].contains($0)
+      ![.transactions, .redeclares, .resubscriptions, .fault(.storm)].contains($0)
     }
     #expect(match.text.hasSuffix("at-least-once has no known match."))
   }

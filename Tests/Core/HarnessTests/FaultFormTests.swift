@@ -41,7 +41,7 @@ import Testing
     #expect(
       aims[.nobody] == [
         .ring, .heal, .setMirroring, .synchronise, .enableFeatureFlags, .killProgram, .stopProgram,
-        .pauseProgram, .protocolFaults,
+        .pauseProgram, .protocolFaults, .storm,
       ])
     #expect(
       aims[.part] == [.isolate, .bridge, .oneWay, .oneWayStream, .slowLinks, .wipe, .killForever])

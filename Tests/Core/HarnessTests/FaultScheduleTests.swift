@@ -33,6 +33,7 @@ import Testing
       .corruptFile(.random, FaultOptions().setting(.files, to: [DataFileRole.snapshot])),
       .cutLink(.list([.node(NodeID(1)), .node(NodeID(2))])),
       .protocolFaults(number: nil, FaultOptions()),
+      .storm(FaultOptions().setting(.avoidedBugs, to: [StormBug.twoLeaders])),
       .protocolFaults(number: 2, FaultOptions().setting(.points, to: [ProtocolPoint.loseAck])),
       .program(.kill, number: 1, FaultOptions()), .program(.stop, number: 16, FaultOptions()),
       .program(.pause, number: 2, FaultOptions().setting(.downtime, to: Duration.seconds(9))),

@@ -22,7 +22,7 @@ import Testing
     #expect(
       kinds { $0.endedBy != .heal && !$0.operatesOnNode }
         == ofPrograms.union(
-          [.resetClients, .resetLinks, .holdAtCall, .crashAtCall, .checkpoint]
+          [.resetClients, .resetLinks, .holdAtCall, .crashAtCall, .checkpoint, .storm]
             + ErlangProcess.allCases.map(\.fault)))
   }
 

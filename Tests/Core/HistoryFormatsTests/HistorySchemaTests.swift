@@ -31,9 +31,11 @@ import Testing
     bind.routing = RoutingOperation(.bind, subject: 1)
     var read = Receipt(session: SessionID(0), tag: 1, message: .foreign, redelivered: false)
     read.offset = 0
+    let cut = StormFault(.cut, on: [NodeID(1), NodeID(2)], from: .zero, to: .zero)
     for event: Event in [
       .broker(BrokerEvent(kind: .queueOperation, evidence: .churn(bind))),
       .broker(BrokerEvent(.purge, number: 0, stage: .ok, on: NodeID(0), of: QueueID(0))),
+      .broker(BrokerEvent(cut, during: FaultID(0), on: NodeID(1), of: QueueID(0))),
       .delivered(Delivery(queue: QueueID(0), receipt: read)),
     ] {
       history.events.insert(TimedEvent(at: history.events[0].at, event), at: 0)

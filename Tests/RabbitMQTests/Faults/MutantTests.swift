@@ -22,6 +22,10 @@ private let needsMutatedVersion = ConditionTrait.enabled(
       prints: "ok: caught")
   }
 
+  @Test func aStormFindsTheBrokenStepOfABugInRaft() async throws {
+    try await expectProgram("Tests/Mutants/storm.py", prints: "ok: caught")
+  }
+
   @Test func aScenarioCatchesBugsInRaft() async throws {
     let mutants = [
       "vote_ignores_log", "minority_elects", "leader_commits_alone", "term_not_stored",

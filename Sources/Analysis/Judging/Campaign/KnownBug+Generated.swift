@@ -159,6 +159,15 @@ extension KnownBug {
       cause: "It repeats the old consumer's deliveries, and does not know the new consumer yet.",
       symptoms: [.noInternalErrors], conditions: [.resubscriptions], signs: [.unknownToReplica]),
     KnownBug(
+      scenario: "deliveries-from-snapshot",
+      title: "A replica that restarts or installs a snapshot repeats deliveries under a reused tag",
+      links: [], versions: "seen on 4.3.6", since: [4], isCauseConfirmed: false,
+      cause: "The channel forgets at a cancel which deliveries it has seen.",
+      symptoms: [
+        .flaggedRedelivery, .noResurrection, .exclusiveHold, .prefetch, .linearizableFIFO,
+        .linearizableBag,
+      ], conditions: [.resubscriptions], signs: [.replayedDeliveries]),
+    KnownBug(
       scenario: "lost-queue-status",
       title: "A channel that misses a quorum queue's status ignores its limit, or gets only nacks",
       links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
@@ -322,7 +331,7 @@ extension KnownBug {
   }
 
   /// Every bug that triage can match.
-  package static let labelled = all + foundBySearch + foundByBehaviours
+  package static let labelled = all + foundBySearch + foundByBehaviours + foundByStorms
 
   private static func mixedAfterDelete(_ type: QueueKind) -> KnownBug {
     KnownBug(

@@ -56,6 +56,19 @@ package struct KnownBug: Hashable, Sendable {
     /// The leader lost the connection to a channel, and each starved consumer's node has no
     /// replica.
     case disconnectedConsumer
+    /// Each step that broke this rule was as the bug has it, and known bugs broke all other rules.
+    case brokenStep(RaftFailure)
+    /// Besides such steps, the replicas lost or disputed a commit, as can follow from them.
+    case harmAfterStep(RaftFailure)
+    /// A replica was killed while it received a snapshot, and has not run since.
+    case interruptedSnapshot
+    /// During a failed transfer, the leader ignored that it could send to a stalled node again.
+    case suspendedPeer
+    /// Likewise, that the node of each starved consumer had reconnected.
+    case missedNodeUp
+    /// Each repeated message came after a resubscription, from a replica that had restarted or
+    /// installed a snapshot.
+    case replayedDeliveries
 
     // In the saved states and the logs
 
@@ -223,6 +236,7 @@ package struct KnownBug: Hashable, Sendable {
   /// What it may also violate: replicas that diverge disagree about who holds which message, and a
   /// queue that loses messages is not linearizable.
   package var consequences: [Guarantee] {
+    if isOnlyBrokenStep { return [] }
     let ofLoss: [Guarantee] = [
       .linearizableFIFO, .linearizableBag, .exactlyOnceEffect, .deadLetters,
     ]
@@ -235,9 +249,15 @@ package struct KnownBug: Hashable, Sendable {
 
   /// Whether it can stop a replica or the cluster, or make replicas diverge, and so stall anyone.
   package var canBreakQueue: Bool {
-    crashSite != nil || conditions.contains(.fault(.powerLoss)) && queueType == .stream
+    if isOnlyBrokenStep { return false }
+    return crashSite != nil || conditions.contains(.fault(.powerLoss)) && queueType == .stream
       || symptoms.contains { [.stateMachineSafety, .replicasAgree, .clusterRecovers].contains($0) }
       || signs.contains(.state(.missingReplica)) || signs.contains(.downSinceMaintenance)
+  }
+
+  /// A broken step explains nothing else, unless the replicas show its harm.
+  private var isOnlyBrokenStep: Bool {
+    signs.contains { if case .brokenStep = $0 { true } else { false } }
   }
 
   /// Its client connects again, and the queue takes back what the channel held.

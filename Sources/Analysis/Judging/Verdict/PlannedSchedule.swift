@@ -123,3 +123,7 @@ package struct FaultCourse: Hashable, Sendable {
   /// The nodes that its target resolved to.
   package var nodes: [NodeID] { last?.event.nodes ?? [] }
 }
+
+extension RunResult {
+  package var hasStorms: Bool { schedule.steps.contains { $0.name == FaultKind.storm.rawValue } }
+}

@@ -94,6 +94,8 @@ package struct RunReport {
         [.drawing(OperationTimeline(run: run, traces: traces).markup)]),
       .section("Message outcomes", id: "ledger", showsQueues ? [.page(figures.ledger)] : []),
       .section("Violations", id: "violations", violations.blocks),
+      .section(
+        "Steps before each failure", id: "steps", StepSection(run: run, traces: traces).blocks),
       .section("Behaviours", id: "behaviours", BehaviourSection(run).blocks),
       RuleCoverage(of: [run]).section(),
       .section("Broker crashes", id: "crashes", events.crashes),

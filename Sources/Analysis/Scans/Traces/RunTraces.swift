@@ -1,3 +1,4 @@
+package import Checkers
 package import Environment
 package import Operations
 
@@ -20,6 +21,8 @@ package struct RunTraces: Sendable {
   package let clients: [ClientDescription]
   /// The lives of the messages that witness violations.
   package private(set) var stories: MessageStories
+  /// For the queues that failed in a storm. They come from the replicas' traces.
+  package var excerpts: [QueueID: StepExcerpt] = [:]
 
   /// Empty traces. `boundaries` are the instants at which faults began or were undone.
   package init(

@@ -1,3 +1,5 @@
+import Checkers
+import Environment
 import RunFiles
 import Harness
 import Judging
@@ -19,7 +21,22 @@ struct RunTracing: Sendable {
     let header = reader.header
     var traces = RunTraces(of: run, queues: header.queues, clients: header.clients)
     _ = try reader.forEach { traces.observe($0) }
+    // Unreadable traces cost the report only its diagrams.
+    if run.hasStorms { traces.excerpts = (try? excerpts(of: run)) ?? [:] }
     return traces
+  }
+
+  private func excerpts(of run: RunResult) throws -> [QueueID: StepExcerpt] {
+    let failures = run.queues.compactMap { queue -> (QueueDescription, Instant)? in
+      let witnesses = queue.deciding.filter(queue.violates).flatMap {
+        queue.finding($0)?.witnesses ?? []
+      }
+      return witnesses.map(\.to).min().map { (queue.description, $0) }
+    }
+    if failures.isEmpty { return [:] }
+    return StepExcerpt.all(
+      in: try directory.readTraces(of: StoredRun(directory).plan), before: failures,
+      origin: run.identity.startedAtUnixNanoseconds)
   }
 
   /// For each queue type that is not linearizable, the counterexample of its first violation.

@@ -14,6 +14,7 @@ extension ResolvedSystem {
     var traced = spec
     if traits.startsRabbitMQ, capabilities.supports(.option(.trace)),
       options.scenario.exercises.contains(where: { $0.queueType == .quorum })
+        || options.scenario.steps.contains(where: { $0.fault.kind == .storm })
     {
       traced.tracesReplicas = true
     }

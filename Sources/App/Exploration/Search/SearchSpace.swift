@@ -51,6 +51,7 @@ struct SearchSpace {
     var target = GenerationTarget(
       capabilities, kinds: base.kinds,
       workloads: input.workload == nil ? WorkloadCatalogue.fixed : [base.workload])
+    if !system.spec.tracesReplicas { target.faults.removeAll { $0 == .storm } }
     let keepsMessages = !plan.queueAllowances.contains { $0.canLose || $0.retention != nil }
     let drawsRouting = capabilities.supports(.routing) && system.traits.isRabbitMQ && keepsMessages
     if input.workload == nil, !drawsRouting {

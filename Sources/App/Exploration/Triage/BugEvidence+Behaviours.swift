@@ -24,13 +24,17 @@ extension BugEvidence {
   }
 
   func hasInterruptedCancels(_ queue: QueueResult) -> Bool {
-    InterruptedRequests(cancelsOf: queue.description.id, in: events, under: effects)
-      .explain(queue.finding(.deliveryProtocol)?.witnesses ?? [])
+    InterruptedRequests(
+      cancelsOf: queue.description.id, in: events, under: effects(on: queue.description.id)
+    )
+    .explain(queue.finding(.deliveryProtocol)?.witnesses ?? [])
   }
 
   func hasRetriedConsumes(_ queue: QueueResult) -> Bool {
     let id = queue.description.id
-    let (moves, deletes) = (effects.only([.leaderMoved]), deleteErrors(of: [id]).periods)
+    let (moves, deletes) = (
+      effects(on: queue.description.id).only([.leaderMoved]), deleteErrors(of: [id]).periods
+    )
     let consumes = InterruptedRequests(consumesOf: id, in: events)
     let cancels = InterruptedRequests(repeatedCancelsOf: id, in: events) { wait in
       moves.occur(from: wait.lowerBound, to: wait.upperBound)
@@ -42,8 +46,10 @@ extension BugEvidence {
   }
 
   func hasRecentSubscriptions(_ queue: QueueResult) -> Bool {
-    RecentSubscriptions(of: queue.description.id, in: events, under: effects)
-      .explain(queue.finding(.progress)?.witnesses ?? [])
+    RecentSubscriptions(
+      of: queue.description.id, in: events, under: effects(on: queue.description.id)
+    )
+    .explain(queue.finding(.progress)?.witnesses ?? [])
   }
 
   /// A dead-letter queue shows what happened in its source.
@@ -54,30 +60,48 @@ extension BugEvidence {
   }
 
   func hasSettlementsAfterRelease(_ queue: QueueResult) -> Bool {
-    let cause = StaleSettlements.Cause.resubscription(after: effects.only(.failures))
+    let cause = StaleSettlements.Cause.resubscription(
+      after: effects(on: queue.description.id).only(.failures))
     return StaleSettlements(of: queue.description.id, in: events, by: cause).explain(queue)
   }
 
   func hasResentSettlements(_ queue: QueueResult) -> Bool {
     let resent = ResentSettlements(
-      of: queue.description.id, in: events, under: effects.only(.failures + [.leaderMoved]))
+      of: queue.description.id, in: events,
+      under: effects(on: queue.description.id).only(.failures + [.leaderMoved]))
     return queue.hasViolations(onlyOf: resent.messages)
   }
 
+  /// A consumer that reuses its tag often meets `resent-settlement` in the same failure.
+  func hasReplayedDeliveries(_ queue: QueueResult, after replays: [(node: NodeID, at: Instant)])
+    -> Bool
+  {
+    let id = queue.description.id
+    let replayed = ReplayedDeliveries(of: id, in: events, replays: replays).messages
+    let resent = ResentSettlements(of: id, in: events, under: effects(on: id).only(.failures))
+    let unflagged = queue.finding(.flaggedRedelivery)?.witnesses.compactMap(\.message) ?? []
+    return !replayed.isEmpty && unflagged.allSatisfy(replayed.contains)
+      && queue.hasViolations(onlyOf: replayed.union(resent.messages))
+  }
+
   /// In these, a channel can miss what a quorum queue sends it.
-  private var lossyPeriods: FaultEffects {
-    guard plan.cluster.distributionBuffer != nil else { return effects.only(.failures) }
+  private func lossyPeriods(of queue: QueueResult) -> FaultEffects {
+    let effects = effects(on: queue.description.id)
+    guard plan.cluster.distributionBuffer != nil || run.hasStorms else {
+      return effects.only(.failures)
+    }
     let faulted = effects.only(.failures + [.delayed])
     return FaultEffects(faulted.incidents + BusyLinks.incidents(in: log))
   }
 
   func hasReversedBatches(_ queue: QueueResult) -> Bool {
-    ReversedBatches(of: queue.description.id, in: events, after: lossyPeriods).explain(queue)
+    ReversedBatches(of: queue.description.id, in: events, after: lossyPeriods(of: queue)).explain(
+      queue)
   }
 
   func hasSilentSubscriptions(_ queue: QueueResult, isExposed: (NodeID) -> Bool) -> Bool {
     SilentSubscriptions(
-      of: queue.description.id, in: events, under: lossyPeriods, isExposed: isExposed
+      of: queue.description.id, in: events, under: lossyPeriods(of: queue), isExposed: isExposed
     ).explain(queue)
   }
 
@@ -106,7 +130,9 @@ extension BugEvidence {
   }
 
   func hasDeleteDuringFailure(_ queue: QueueResult) -> Bool {
-    let failures = effects.only([.nodeStopped, .linkCut, .unrecordedCut, .processCrashed])
+    let failures = effects(on: queue.description.id).only([
+      .nodeStopped, .linkCut, .unrecordedCut, .processCrashed,
+    ])
     return OperatorOutages.deletes(of: queue.description.id, in: events).contains {
       failures.occur(from: $0.lowerBound, to: $0.upperBound)
     }
@@ -122,7 +148,7 @@ extension BugEvidence {
     let limit = policy.maxLengthBytes == nil ? max(1, policy.maxLength ?? 1) : 1
     let restarts = OverfullRestarts(
       of: id, limit: limit, hasPriorities: planned.usage?.marks.priorities ?? 0 > 1, in: events,
-      under: effects.only(.failures))
+      under: effects(on: queue.description.id).only(.failures))
     return queue.hasViolations(onlyOf: restarts.messages)
   }
 
@@ -132,7 +158,8 @@ extension BugEvidence {
   }
 
   func hasMissedStatus(_ queue: QueueResult) -> Bool {
-    MissedStatuses(of: queue.description.id, in: events, after: lossyPeriods).explain(queue)
+    MissedStatuses(of: queue.description.id, in: events, after: lossyPeriods(of: queue)).explain(
+      queue)
   }
 
   func hasSkippedBacklog(_ queue: QueueResult) -> Bool {

@@ -28,8 +28,16 @@ final class BugEvidence {
   /// For the signs that check a corrected history.
   lazy var wholeHistory = try? HistoryFile.open(directory.history).readAll().history
   private lazy var traces = (try? directory.readTraces(of: plan)).map {
-    TraceSigns.all(in: $0, of: plan.queues.filter { $0.kind == .quorum }.map(\.name))
+    TraceSigns.all(
+      in: $0, of: plan.queues.filter { $0.kind == .quorum }.map(\.name),
+      origin: run.identity.startedAtUnixNanoseconds)
   }
+  private lazy var stormEffects: FaultEffects? = {
+    guard run.hasStorms, let wholeHistory else { return nil }
+    var tracker = FaultEffectTracker(header: wholeHistory.header, plan: LivenessPlan(plan))
+    for event in wholeHistory.events { tracker.observe(event) }
+    return tracker.effects
+  }()
   /// The lines of all nodes' logs that have a time, in its order.
   lazy var log: [LogLine] = plan.nodes.flatMap(lines).sorted { $0.at < $1.at }
   /// The run's queues with a witness of every violation; empty if the history cannot be read.
@@ -176,6 +184,14 @@ final class BugEvidence {
     case .divergentCommands: return trace?.hasDivergentCommands == true
     case .divergenceAtFailure: return trace?.divergesAtFailure == true
     case .outdatedAck: return queue.failedByOutdatedAck
+    case .brokenStep(let rule):
+      return trace.map { hasOnlyKnownSteps(queue, breaking: rule, $0.steps) } == true
+    case .harmAfterStep(let rule):
+      return trace.map { hasHarm(queue, after: rule, $0.steps) } == true
+    case .interruptedSnapshot: return trace?.steps.hasInterruptedSnapshot == true
+    case .suspendedPeer: return trace.map { hasIgnored(.unsuspend, in: queue, $0.steps) } == true
+    case .missedNodeUp: return trace.map { hasIgnored(.nodeup, in: queue, $0.steps) } == true
+    case .replayedDeliveries: return hasReplayedDeliveries(queue, after: trace?.replays ?? [])
     case .disputedMessages: return trace.map { disputes($0, queue, lost: lost) } == true
     case .ignoredPublishes: return eachStalled { trace?.hasIgnoredPublish(of: $0) == true }
     case .disconnectedConsumer:
@@ -252,7 +268,9 @@ final class BugEvidence {
     case .divergentCommands, .divergenceAtFailure, .outdatedAck, .disputedMessages,
       .ignoredPublishes, .disconnectedConsumer, .state, .reelection, .lateConfirms,
       .lossesAfterResend, .backlogLostInMaintenance, .skipAtSubscription, .starvedSinceElection,
-      .starvedOnRemovedReplica, .missedRoutes, .logged, .partitionAtReset, .partitionAfterPause:
+      .starvedOnRemovedReplica, .missedRoutes, .logged, .partitionAtReset, .partitionAfterPause,
+      .brokenStep, .harmAfterStep, .interruptedSnapshot, .suspendedPeer, .missedNodeUp,
+      .replayedDeliveries:
       return false
     }
   }
@@ -282,7 +300,11 @@ final class BugEvidence {
     }
   }
 
-  var effects: FaultEffects { run.timeline.effects ?? FaultEffects() }
+  /// A result has the faults of a storm only for all queues together.
+  func effects(on queue: QueueID) -> FaultEffects {
+    guard let stormEffects else { return run.timeline.effects ?? FaultEffects() }
+    return FaultEffects(stormEffects.incidents.filter { $0.queue ?? queue == queue })
+  }
 
   private var partitionReport: Instant? { firstLine(with: Self.partition) }
 

@@ -14,7 +14,9 @@ struct RecentSubscriptions {
   private var hasAny = false
 
   init(of queue: QueueID, in events: [TimedEvent], under effects: FaultEffects) {
-    let kills = effects.only([.nodeKilled]).incidents.map(\.from)
+    let kills = effects.incidents.filter {
+      $0.effect == .nodeKilled || $0.effect == .processCrashed && $0.isOfStorm
+    }.map(\.from)
     for timed in events {
       guard case .invoked(let call) = timed.event, call.queue == queue,
         case .consume = call.action

@@ -32,8 +32,9 @@ struct RejectedCommits {
     in queue: QueueResult, lost: Set<MessageID>, locate: ([MessageID]) -> [LossLocator.Location?]
   ) -> Set<MessageID> {
     let publishers = plan.transactionalPublishers(of: queue.description.id)
+    let usage = plan.queues.first { $0.id == queue.description.id }?.usage
     let committed = (queue.account?.missing ?? []).map(\.message).filter {
-      publishers.contains($0.client)
+      usage?.purgeInterval ?? .zero > .zero && publishers.contains($0.client)
     }
     let missing = Array(lost.union(committed))
     return Set(

@@ -219,7 +219,18 @@ struct Triage {
     let faults = run.faultCourses.filter { $0.began.map { $0 <= onset } ?? false }.compactMap {
       FaultKind(rawValue: $0.step.name)
     }
+    func stormHas(_ effects: [FaultEffect]) -> Bool {
+      run.hasStorms
+        && (queues + sources).contains { queue in
+          evidence.effects(on: queue.id).only(effects).during(from: .always, to: onset)
+            .contains(where: \.isOfStorm)
+        }
+    }
     switch condition {
+    case .nodeFailure where stormHas([.linkCut, .processCrashed]),
+      .nodeFailureOrBusyLink where stormHas(.disturbances), .partition where stormHas([.linkCut]),
+      .queueRestart where stormHas(.failures):
+      return true
     case .fault(let kind): return faults.contains(kind)
     case .nodeFailure: return faults.contains { $0.interruptsNode || $0.disconnectsPeers }
     case .nodeFailureOrBusyLink:

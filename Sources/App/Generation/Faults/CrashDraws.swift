@@ -19,7 +19,7 @@ struct CrashDraws {
     draws = Draws(seed: seed, stream: .crashes)
     end = max(Self.shortestSchedule, draft.steps.map(\.trigger.latest.inMilliseconds).max() ?? 0)
     let possible = target.faults.filter { kind in
-      kind.has(.killsErlangProcess) && !kind.has(.waitsForCall)
+      kind.has(.killsErlangProcess) && !kind.has(.waitsForCall) && kind != .storm
         && kind.form.fewestNodes <= draft.nodes
         && kind.form.queues.allSatisfy(draft.kinds.contains)
     }

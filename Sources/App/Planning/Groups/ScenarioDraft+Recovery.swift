@@ -9,7 +9,7 @@ extension ScenarioDraft {
   package init(plan: TestPlan) {
     // The simulator takes a schedule with that name for one whose environment it has to draw.
     let name = plan.name == TestPlan.drawnScheduleName ? "simulated" : plan.name
-    let latest = plan.schedule.steps.map(\.trigger.latest).max() ?? .zero
+    let latest = plan.schedule.steps.map(\.latestAction).max() ?? .zero
     let load = Duration.milliseconds(plan.load.nanoseconds / 1_000_000)
     self.init(
       name: name, summary: "The faults and queues of a stored run.",

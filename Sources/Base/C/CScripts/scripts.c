@@ -78,6 +78,19 @@ static const unsigned char state_module[] = {
 #embed "../../../Cluster/Systems/RabbitMQ/Assets/stoat_state.erl" suffix(, 0)
 };
 
+static const unsigned char storm_modules[] = {
+#embed "../../../Cluster/Systems/RabbitMQ/Assets/Storm/stoat_raft_rules.erl" suffix(, )
+#embed "../../../Cluster/Systems/RabbitMQ/Assets/Storm/stoat_storm.erl" suffix(, )
+#embed "../../../Cluster/Systems/RabbitMQ/Assets/Storm/stoat_storm_bugs.erl" suffix(, )
+#embed "../../../Cluster/Systems/RabbitMQ/Assets/Storm/stoat_storm_disk.erl" suffix(, )
+#embed "../../../Cluster/Systems/RabbitMQ/Assets/Storm/stoat_storm_faults.erl" suffix(, )
+#embed "../../../Cluster/Systems/RabbitMQ/Assets/Storm/stoat_storm_hooks.erl" suffix(, )
+#embed "../../../Cluster/Systems/RabbitMQ/Assets/Storm/stoat_storm_line.erl" suffix(, )
+#embed "../../../Cluster/Systems/RabbitMQ/Assets/Storm/stoat_storm_links.erl" suffix(, )
+#embed "../../../Cluster/Systems/RabbitMQ/Assets/Storm/stoat_storm_replica.erl" suffix(, )
+#embed "../../../Cluster/Systems/RabbitMQ/Assets/Storm/stoat_storm_steps.erl" suffix(, )
+0};
+
 static const unsigned char reproduction_shell[] = {
 #embed "../../../App/BugReports/Assets/run.sh" suffix(, 0)
 };
@@ -98,6 +111,7 @@ const char *stoat_trace_module(void) { return (const char *)trace_module; }
 const char *stoat_raft_module(void) { return (const char *)raft_module; }
 const char *stoat_failpoint_module(void) { return (const char *)failpoint_module; }
 const char *stoat_state_module(void) { return (const char *)state_module; }
+const char *stoat_storm_modules(void) { return (const char *)storm_modules; }
 const char *stoat_debian_script(void) { return (const char *)debian_script; }
 const char *stoat_dashboard_style(void) { return (const char *)dashboard_style; }
 const char *stoat_dashboard_script(void) { return (const char *)dashboard_script; }

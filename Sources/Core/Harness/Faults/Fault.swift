@@ -83,6 +83,8 @@ package enum Fault: Hashable, Sendable {
   case checkpoint(FaultTarget)
   /// Fail one program of an application, or all, at protocol points.
   case protocolFaults(number: Int?, FaultOptions)
+  /// Inject many short faults into each quorum queue, inside the nodes.
+  case storm(FaultOptions)
 
   /// The name in plans, histories and reports.
   package var name: String { kind.rawValue }
@@ -102,7 +104,7 @@ package enum Fault: Hashable, Sendable {
     case .powerLoss(_, let options), .slowDisk(_, let options), .diskError(_, let options),
       .clockJump(_, let options), .clockStrobe(_, let options), .corruptFile(_, let options),
       .wipe(_, let options), .resetLinks(_, let options), .program(_, _, let options),
-      .atCall(_, _, _, let options), .protocolFaults(_, let options):
+      .atCall(_, _, _, let options), .protocolFaults(_, let options), .storm(let options):
       options
     default: FaultOptions()
     }
@@ -154,6 +156,7 @@ package enum Fault: Hashable, Sendable {
     case .program(.stop, let number, _): (.stopProgram, nil, .program(number))
     case .program(.pause, let number, _): (.pauseProgram, nil, .program(number))
     case .protocolFaults(let number, _): (.protocolFaults, nil, number.map { .program($0) })
+    case .storm: (.storm, nil, nil)
     case .checkpoint(let target): (.checkpoint, target, nil)
     case .crash(let process, let target): (process.fault, target, nil)
     case .atCall(let action, let target, let function, _):

@@ -172,6 +172,15 @@ extension FaultForm {
       tries: tries, make: { _, parameter, _ in parameter.flatMap(slot.value).map(make) })
   }
 
+  /// A fault of the whole cluster with options, which `option` declares.
+  static func whole(
+    queues: [QueueKind], tries: Trouble..., make: @escaping @Sendable (FaultOptions) -> Fault
+  ) -> FaultForm {
+    FaultForm(aim: .nobody, queues: queues, tries: tries) { _, parameter, options in
+      parameter == nil ? make(options) : nil
+    }
+  }
+
   /// What undoes one step, or all.
   static func healing(_ make: @escaping @Sendable (FaultID?) -> Fault) -> FaultForm {
     FaultForm(

@@ -121,6 +121,8 @@ package enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case checkpoint
   /// The programs of an application fail at single steps of the protocol.
   case protocolFaults = "protocol-faults"
+  /// Each quorum queue gets many short faults of its own.
+  case storm
 }
 
 extension FaultKind {
@@ -183,6 +185,7 @@ extension FaultKind {
     case .killAtCall: .atCall(.kill, endedBy: .start, tries: .kills).with(.killsProcess)
     case .checkpoint: .checkpoint
     case .protocolFaults: .atProtocolPoints
+    case .storm: .storm
     }
   }
 
@@ -214,8 +217,7 @@ extension FaultKind {
     case .heal: "Ends all network, disk and clock faults and alarms, or those of one `step`"
     case .resetClients: "Resets the target's client connections"
     case .kill: "Sends SIGKILL to all targets at once; data already in the kernel is still sent"
-    case .killHost:
-      "Silences the target's links and then kills it, so that peers see no connection close"
+    case .killHost: "Silences the target's links and then kills it, so peers see no connection end"
     case .stop: "Shuts the targets down gracefully, one by one"
     case .start: "Starts the targets together"
     case .restart: "Shuts the targets down gracefully and starts them"
@@ -267,6 +269,7 @@ extension FaultKind {
     case .killAtCall: "Suspends the first caller of `function`, and sends SIGKILL to its node"
     case .checkpoint: "Makes quorum queues prepare a snapshot, and rolls the log over; RabbitMQ 4"
     case .protocolFaults: "Fails each program of `--app`, or one `program`, at protocol `points`"
+    case .storm: "Injects faults into each quorum queue inside the nodes, `for` a time; from 4.2 on"
     }
   }
 }

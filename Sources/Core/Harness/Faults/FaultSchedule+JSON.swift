@@ -143,7 +143,9 @@ extension ErlangFunction {
 extension FaultOption {
   fileprivate var codec: JSONCodec<FaultOptionValue> {
     let name = JSONCodec.string.requiring(choices.alternatives) { choices.contains($0) }
-    let names = JSONCodec.list(name).requiring(choices.alternatives) { !$0.isEmpty }
+    let names = JSONCodec.list(name).requiring(choices.alternatives) {
+      !$0.isEmpty || defaultValue == .choices([])
+    }
     return JSONCodec { value in
       switch value {
       case .duration(let duration): .nanoseconds(duration)

@@ -1,4 +1,5 @@
 import CanonicalJSON
+import Environment
 import Operations
 
 extension EvidenceTable {
@@ -14,6 +15,18 @@ extension EvidenceTable {
       .optional(12, "publisher", \.publisher, Codec.uint32),
       .optional(15, "routing", \.routing, routing.codec),
       .optional(17, "operator", \.byOperator, byOperator.codec),
+      .optional(19, "storm", \.storm, storm.codec),
+    ])
+
+  private static let storm = FieldTable<StormFault>(
+    blank: StormFault(.cut, on: [], from: .zero, to: .zero),
+    missing: "storm's version, fault or times",
+    fields: [
+      .required(2, "version", \.version, Codec.count),
+      .required(4, "fault", \.kind, Codec.choice("storm's fault") { $0.name }),
+      .list(6, "nodes", \.nodes, Codec.node, style: .mandatory),
+      .required(8, "from_ns", \.from.nanoseconds, Codec.int64),
+      .required(10, "to_ns", \.to.nanoseconds, Codec.int64),
     ])
 
   private static let byOperator = FieldTable<OperatorOperation>(

@@ -52,6 +52,8 @@ public struct ChurnOperation: Hashable, Sendable {
   package var routing: RoutingOperation?
   /// For an operator's action it replaces `function`.
   package var byOperator: OperatorOperation?
+  /// For a fault of a storm it replaces `function`, and `number` is the storm's step.
+  package var storm: StormFault?
 
   /// An invocation or completion.
   public init(number: Int, function: Function, stage: Stage, message: Int? = nil) {

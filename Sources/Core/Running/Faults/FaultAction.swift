@@ -86,6 +86,7 @@ extension ActiveStep {
     case .crash(let process, _): CrashProcess(step: self, process: process)
     case .atCall: ActAtCall(step: self)
     case .checkpoint: Checkpoint(step: self)
+    case .storm: Storm(step: self)
     }
   }
 }

@@ -90,6 +90,12 @@ struct FaultedCluster: Sendable {
   func together(
     _ nodes: [NodeID], _ end: @escaping @Sendable (NodeID) async throws(SystemFailure) -> Void
   ) async throws(SystemFailure) {
+    try await Self.together(nodes, end)
+  }
+
+  static func together(
+    _ nodes: [NodeID], _ end: @escaping @Sendable (NodeID) async throws(SystemFailure) -> Void
+  ) async throws(SystemFailure) {
     let failure = await withTaskGroup(of: SystemFailure?.self) { group in
       for node in nodes {
         group.addTask {

@@ -143,6 +143,6 @@ final class ScheduleRepair: Sendable {
 }
 
 extension FaultSchedule {
-  /// The latest time at which a step can begin, from the start of the load.
-  var latestStart: Duration { steps.map(\.trigger.latest).max() ?? .zero }
+  /// The latest time at which a step can begin or a storm end, from the start of the load.
+  var latestStart: Duration { steps.map(\.latestAction).max() ?? .zero }
 }

@@ -40,7 +40,7 @@ enum DocumentedExcuses {
     ),
     (.connection, "protocol-faults"),
     (.replica, "crash-leader crash-member crash-log-writer crash-segment-writer"),
-    (.replica, "transfer-leader add-member remove-member"),
+    (.replica, "transfer-leader add-member remove-member storm"),
     (.otherReplica, "crash-stream-writer crash-coordinator set-mirroring"),
     (.network, "isolate bridge ring one-way one-way-stream cut-link reset-links pause drain"),
     (.node, "kill kill-host stop restart upgrade power-loss replace-node kill-forever"),

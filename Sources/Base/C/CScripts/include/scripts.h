@@ -29,6 +29,9 @@ const char *_Nonnull stoat_failpoint_module(void);
 /// The text of stoat_state.erl, in the same folder.
 const char *_Nonnull stoat_state_module(void);
 
+/// The texts of all modules in its folder Storm, one after the other.
+const char *_Nonnull stoat_storm_modules(void);
+
 /// The texts of run.sh and reproduce.py in Sources/App/BugReports/Assets.
 const char *_Nonnull stoat_reproduction_shell(void);
 const char *_Nonnull stoat_reproduction_parts(void);

@@ -1,7 +1,7 @@
 -module(stoat_raft).
 %% The part of stoat_trace that records roles, votes and commits, in the format of
 %% docs/reference/traces.md.
--export([trace_calls/0, fields/2]).
+-export([trace_calls/0, fields/2, is_voter/1, cause/1]).
 
 %% What an event shows of a replica. Commits are too frequent to copy the log, so their `log` is only
 %% the last index that it has written.

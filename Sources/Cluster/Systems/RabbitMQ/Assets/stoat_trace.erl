@@ -2,7 +2,7 @@
 %% Writes each Raft entry that a replica of a quorum queue applies to ~/replicas.tsv, in the format
 %% of docs/reference/traces.md. It starts before RabbitMQ, so it also records what a replica
 %% recovers.
--export([start/0, restart/0, finish/0]).
+-export([start/0, restart/0, finish/0, add_step/2]).
 
 -define(MAX_BYTES, (64 bsl 20)).
 %% A killed node loses the lines of this many milliseconds.
@@ -36,6 +36,10 @@ finish() ->
     [receive {'DOWN', Monitor, _, _, _} -> ok end || {_, Monitor} <- Workers],
     Reference = erlang:trace_delivered(all),
     receive {trace_delivered, all, Reference} -> call(finish) end.
+
+%% Adds a line for a step of a queue's replica, which stoat_storm_steps has seen.
+-spec add_step(tuple(), [iodata()]) -> term().
+add_step(Queue, Fields) -> ?MODULE ! {trace, self(), call, add_step, {step, Queue, Fields}}.
 
 replicas() ->
     try [Server || Q <- rabbit_amqqueue:list(), {Server, _} <- [amqqueue:get_pid(Q)]]
@@ -76,7 +80,7 @@ open(Modes) ->
     {ok, File} = file:open(os:getenv("HOME") ++ "/replicas.tsv", [raw, binary | Modes]),
     {ok, Bytes} = file:position(File, eof),
     %% The last line of a killed node may be incomplete.
-    Trace = #trace{file = File, bytes = Bytes, lines = ["\nstoat-trace\t3\n"]},
+    Trace = #trace{file = File, bytes = Bytes, lines = ["\nstoat-trace\t4\n"]},
     write(add(["hooks", persistent_term:get(?MODULE), "."], Trace)).
 
 loop(Trace) ->
@@ -125,19 +129,24 @@ record(Pid, Message, #trace{queues = Queues} = Trace) when not is_map_key(elemen
 record(Pid, {entry, Queue, Index, Term, Entry, State}, #trace{previous = Previous} = Trace) ->
     {Time, Command, Sender} = unwrap(Entry),
     {Action, Subject} = describe(Command, Sender, State),
-    Removed = removed(maps:get(Pid, Previous, none), Index, State),
+    Removed = removed(of_process(Pid, Queue, Previous, none), Index, State),
     Number = maps:get(Queue, Trace#trace.queues),
     Numbers = [Number, Index, Term, Time, digest({Time, Command}), digest(Index, State)],
     add([Action | lists:map(fun integer_to_binary/1, Numbers)] ++ [Removed, Subject],
-        Trace#trace{previous = Previous#{Pid => {Index, Action, State}}});
+        Trace#trace{previous = Previous#{Queue => {Pid, {Index, Action, State}}}});
+record(_, {step, Queue, Fields}, #trace{queues = Queues} = Trace) ->
+    add(["step", integer_to_binary(maps:get(Queue, Queues)) | Fields], Trace);
 record(Pid, {raft, Queue, Event, Replica}, #trace{queues = Queues, events = Events} = Trace) ->
-    {Fields, Seen} = stoat_raft:fields({Event, Replica}, maps:get(Pid, Events, #{})),
-    Next = Trace#trace{events = Events#{Pid => Seen}},
+    {Fields, Seen} = stoat_raft:fields({Event, Replica}, of_process(Pid, Queue, Events, #{})),
+    Next = Trace#trace{events = Events#{Queue => {Pid, Seen}}},
     case Fields of
         none -> Next;
         {unread, Record} -> add(["unread", atom_to_list(Record), "."], Next);
         _ -> add(["raft", integer_to_binary(maps:get(Queue, Queues)) | Fields], Next)
     end.
+
+%% What is kept of a queue's replica ends with its process.
+of_process(Pid, Queue, Kept, Default) -> case Kept of #{Queue := {Pid, Value}} -> Value; _ -> Default end.
 
 %% Returns the leader's time in milliseconds, the command, and the channel that awaits a confirm.
 unwrap({'$usr', Meta, Command, {notify, _, Pid}}) -> {maps:get(ts, Meta, 0), Command, Pid};

@@ -39,6 +39,7 @@ extension [FaultEffect] {
 extension FaultKind {
   /// What it does while it is in force.
   package var effects: [FaultEffect] {
+    if self == .storm { return [.linkCut, .processCrashed, .leaderMoved, .delayed] }
     let table: [(FaultEffect, Bool)] = [
       (.nodeStopped, stopsNode || startsNode),
       (.nodeKilled, killsProcess),

@@ -54,6 +54,10 @@ package struct LivenessPlan: Hashable, Sendable {
   /// election and a reconnect, each of which can take more than a net tick.
   package var progressDeadline: Duration { cluster.netTick * 4 + .seconds(15) }
 
+  /// The deadline where storms are the only faults. They shorten Ra's timers, and no node has to
+  /// notice that another has failed.
+  package static let stormDeadline = Duration.seconds(10)
+
   /// How long the load may go on for clients that have not recovered. A client's deadline starts
   /// again when the cluster changes.
   package var longestStuckClientWait: Duration { (progressDeadline + Self.margin) * 2 }

@@ -1,0 +1,65 @@
+package import Environment
+package import Harness
+package import Operations
+
+/// What the steps of one queue in a storm show of the known bugs of Ra.
+package struct StepSigns {
+  private let steps: [ReplicaStep]
+  /// The start of the history in Unix nanoseconds.
+  private let origin: Int64
+
+  init(_ steps: [ReplicaStep], origin: Int64) {
+    self.steps = steps
+    self.origin = origin
+  }
+
+  /// The rules that only a known bug has broken.
+  package var known: Set<RaftFailure> {
+    let signs: [(RaftFailure, (ReplicaStep) -> Bool)] = [
+      (.unwrittenAck, Self.acksRepeatedEntries), (.unelectedLeader, leadsTermOfPreVote),
+    ]
+    return Set(
+      signs.filter { rule, isKnown in
+        let breaches = steps.filter { $0.broken.contains(rule) }
+        return !breaches.isEmpty && breaches.allSatisfy(isKnown)
+      }.map(\.0))
+  }
+
+  /// Whether a replica was killed after a part of a snapshot, and has not run since.
+  package var hasInterruptedSnapshot: Bool {
+    steps.grouped(by: \.node).contains { own in
+      guard let kill = own.lastIndex(where: { $0.received.kind == .killed }) else { return false }
+      return own[..<kill].contains { $0.nextRole == .receiveSnapshot }
+        && own[kill...].contains { $0.received.kind == .crashed }
+        && !own[kill...].contains { $0.received.kind == .restart }
+    }
+  }
+
+  /// The nodes of which the last leader before an instant ignored such news, while it waited for a
+  /// transfer that failed.
+  package func ignored(_ news: ReplicaStep.Message.Kind, before end: Instant) -> [NodeID] {
+    let earlier = steps.prefix { $0.instant(origin: origin) <= end }
+    guard let last = earlier.last(where: { $0.role != .leader && $0.nextRole == .leader }),
+      last.role == .awaitCondition
+    else { return [] }
+    return earlier.filter {
+      $0.node == last.node && $0.term == last.term && $0.role == .awaitCondition
+        && $0.received.kind == news
+    }.compactMap(\.received.peer).uniqued()
+  }
+
+  /// `unwritten-ack`: the follower had these entries and more, and acked exactly these.
+  private static func acksRepeatedEntries(_ step: ReplicaStep) -> Bool {
+    guard step.received.kind == .append, let previous = step.received.number(at: 1),
+      let count = step.received.number(at: 3), count > 0, previous &+ count < step.lastIndex
+    else { return false }
+    return step.sent.allSatisfy { $0.kind == .ack && $0.number(at: 1) == previous &+ count }
+  }
+
+  /// `two-leaders`: the replica got its term from a pre-vote while it waited for a transfer.
+  private func leadsTermOfPreVote(_ step: ReplicaStep) -> Bool {
+    let first = steps.first { $0.node == step.node && $0.term == step.term }
+    return step.role == .awaitCondition && first?.role == .awaitCondition
+      && first?.received.kind == .preVoteRequest
+  }
+}

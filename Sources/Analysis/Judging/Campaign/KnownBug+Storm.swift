@@ -1,0 +1,91 @@
+import Features
+import Harness
+import Operations
+
+extension KnownBug {
+  /// Bugs of Ra that storms found. Each has a script in docs/reports.
+  static let foundByStorms: [KnownBug] =
+    withSignsInSteps.map { bug in
+      var bug = bug
+      bug.conditions.append(.fault(.storm))
+      return bug
+    } + [redirectAfterSnapshot]
+
+  /// Only a storm records steps.
+  private static let withSignsInSteps: [KnownBug] =
+    forms(of: unwrittenAck, breaking: .unwrittenAck)
+    + forms(of: twoLeaders, breaking: .unelectedLeader)
+    + twoLeaderCrashes + failedTransfers + [snapshotGap]
+
+  private static let unwrittenAck = KnownBug(
+    scenario: StormBug.unwrittenAck.rawValue,
+    title: "A follower acks entries that it has not written if it receives them twice", links: [],
+    versions: "seen on 4.2.5 and 4.3.6", isCauseConfirmed: true,
+    cause: "It acks repeated entries from its memory tables.", symptoms: [.stateMachineSafety])
+
+  private static let twoLeaders = KnownBug(
+    scenario: StormBug.twoLeaders.rawValue,
+    title: "A leader that hands over can lead its successor's term too", links: [],
+    versions: "seen on 4.2.5 and 4.3.6", isCauseConfirmed: true,
+    cause: "It takes the next term from a pre-vote, and resumes leading when its wait times out.",
+    symptoms: [.stateMachineSafety])
+
+  /// The two leaders meet, or a follower is told to replace what it has applied.
+  private static let twoLeaderCrashes = [
+    ("_rpc_in_same_term", "leader_saw"), ("ra_server:handle_follower", "{assert,"),
+  ].map { site, reason in
+    var bug = twoLeaders
+    bug.symptoms = [.cleanLogs]
+    bug.crashSite = site
+    bug.conditions = [.crashReason(reason)]
+    bug.signs = [.harmAfterStep(.unelectedLeader)]
+    return bug
+  }
+
+  private static let failedTransfers = [
+    KnownBug(
+      scenario: StormBug.suspendedPeer.rawValue,
+      title: "A follower gets no more entries after a failed transfer over a busy link", links: [],
+      versions: "seen on 4.3.6", isCauseConfirmed: false,
+      cause: "A leader that waits for a transfer ignores the end of a peer's suspension.",
+      symptoms: [.replicasAgree, .progress, .eventualDrain, .noOrphans], signs: [.suspendedPeer]),
+    KnownBug(
+      scenario: "missed-nodeup",
+      title: "A consumer stays suspected if its node reconnects during a failed transfer",
+      links: [],
+      versions: "seen on 4.3.6", isCauseConfirmed: false,
+      cause:
+        "A leader that waits for a transfer ignores that a node is up, and does not ask again.",
+      symptoms: [.progress, .eventualDrain, .noOrphans], signs: [.missedNodeUp]),
+  ]
+
+  private static let redirectAfterSnapshot = KnownBug(
+    scenario: "redirect-after-snapshot",
+    title: "A replica crashes if a request reaches it just after an interrupted snapshot",
+    links: [],
+    versions: "seen on 4.3.6", isCauseConfirmed: false,
+    cause: "It forgets its leader, but keeps the monitor of that leader.", symptoms: [.cleanLogs],
+    crashSite: "ra_server_proc:maybe_redirect", conditions: [.crashReason("#Ref<")])
+
+  private static let snapshotGap = KnownBug(
+    scenario: StormBug.snapshotGap.rawValue,
+    title: "A replica never starts again if it is killed while it receives a snapshot", links: [],
+    versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: true,
+    cause: "The snapshot's live entries are in its log, which then has a gap before them.",
+    symptoms: [
+      .cleanLogs, .replicasAgree, .eventualDrain, .progress, .noOrphans, .noInternalErrors,
+    ],
+    crashSite: "ra_log:init", conditions: [.crashReason("gap_between_snapshot_and_log_range")],
+    signs: [.interruptedSnapshot])
+
+  /// The broken step alone, and the step with what it can lead to.
+  private static func forms(of bug: KnownBug, breaking rule: RaftFailure) -> [KnownBug] {
+    var (alone, harmful) = (bug, bug)
+    alone.signs = [.brokenStep(rule)]
+    harmful.symptoms += [
+      .atLeastOnce, .replicasAgree, .flaggedRedelivery, .noOrphans, .eventualDrain, .progress,
+    ]
+    harmful.signs = [.harmAfterStep(rule), .disputedMessages]
+    return [alone, harmful]
+  }
+}

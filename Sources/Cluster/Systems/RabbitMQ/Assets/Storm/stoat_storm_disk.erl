@@ -1,0 +1,115 @@
+-module(stoat_storm_disk).
+%% The way of one replica's entries to the node's log writer. It runs in that replica's process. What
+%% waits here is the log writer's backlog, and so is certainly not on disk.
+-export([cast/2, cast_batch/2]).
+-export([init/2, delay/2, release/0, flush/0, lose/0, unwritten/0, take_appended/0]).
+
+%% `last` has the highest index that each memory table has sent. Ra may send an entry again.
+-record(disk, {uid, names, last, line = stoat_storm_line:new(), appended = []}).
+%% `entries` has the {Table, Index, Term} of those that are sent for the first time.
+-record(write, {writer, commands, entries}).
+
+%%% What Ra calls instead of the functions of gen_batch_server
+
+-spec cast(pid(), term()) -> ok.
+cast(Writer, Command) when element(1, Command) =:= append; element(1, Command) =:= truncate ->
+    cast_batch(Writer, [Command]);
+cast(Writer, Command) ->
+    get(?MODULE) =:= undefined orelse flush(),
+    gen_batch_server:cast(Writer, Command).
+
+-spec cast_batch(pid(), [tuple()]) -> ok.
+cast_batch(Writer, Commands) ->
+    case get(?MODULE) of
+        undefined -> gen_batch_server:cast_batch(Writer, Commands);
+        #disk{last = Last, line = Line, appended = Appended} = Disk ->
+            Entries = [Entry || {Table, Index, _} = Entry <- lists:map(fun entry/1, Commands),
+                                Index > maps:get(Table, Last, -1)],
+            Write = #write{writer = Writer, commands = Commands, entries = Entries},
+            Next = case stoat_storm_line:is_open(Line) of
+                       true -> send(Write), Line;
+                       false -> stoat_storm_line:add(Write, release_writes, Line)
+                   end,
+            put(?MODULE, Disk#disk{last = lists:foldl(fun raise/2, Last, Entries), line = Next,
+                                   appended = lists:reverse(Entries, Appended)}),
+            ok
+    end.
+
+%%% What the storm calls
+
+-spec init(binary(), map()) -> ok.
+init(Uid, #{open_mem_tbls := Tables} = Names) ->
+    Last = [{Table, last_index(Table)} || {_, Table} <- ets:lookup(Tables, Uid)],
+    put(?MODULE, #disk{uid = Uid, names = Names, last = maps:from_list(Last)}),
+    ok.
+
+-spec delay(stoat_storm_line:delay(), pos_integer()) -> ok.
+delay(Delay, Time) -> set(stoat_storm_line:delay(Delay, Time, line())).
+
+-spec release() -> ok.
+release() ->
+    {Writes, Line} = stoat_storm_line:release(release_writes, line()),
+    lists:foreach(fun send/1, Writes),
+    set(Line).
+
+%% The backlog survives the replica's process.
+-spec flush() -> ok.
+flush() ->
+    lists:foreach(fun send/1, writes()),
+    set(stoat_storm_line:new()).
+
+%% Forgets the backlog, and removes it from the memory tables, from which the next process would
+%% recover it. A repeated entry may be on disk, so a backlog with one is kept.
+-spec lose() -> ok.
+lose() ->
+    Writes = writes(),
+    case lists:all(fun(#write{commands = All, entries = New}) -> length(All) =:= length(New) end, Writes) of
+        true ->
+            [catch ets:delete(Table, Index) || #write{entries = Entries} <- Writes, {Table, Index, _} <- Entries],
+            set(stoat_storm_line:new()),
+            remove_emptied([Table || #write{entries = Entries} <- Writes, {Table, _, _} <- Entries]);
+        false -> flush()
+    end.
+
+%% The indexes in the backlog.
+-spec unwritten() -> [non_neg_integer()].
+unwritten() -> [Index || #write{entries = Entries} <- writes(), {_, Index, _} <- Entries].
+
+%% The {Index, Term} of the entries that were appended since the last call, in order.
+-spec take_appended() -> [{non_neg_integer(), non_neg_integer()}].
+take_appended() ->
+    #disk{appended = Appended} = Disk = get(?MODULE),
+    put(?MODULE, Disk#disk{appended = []}),
+    lists:reverse([{Index, Term} || {_, Index, Term} <- Appended]).
+
+%% Ra 3 added the previous index.
+entry({_, _, Table, _Previous, Index, Term, _}) -> {Table, Index, Term};
+entry({_, _, Table, Index, Term, _}) -> {Table, Index, Term}.
+
+raise({Table, Index, _}, Last) when is_map_key(Table, Last) -> Last#{Table := Index};
+raise({Table, Index, _}, Last) ->
+    maps:put(Table, Index, maps:filter(fun(Old, _) -> ets:info(Old, size) =/= undefined end, Last)).
+
+last_index(Table) ->
+    try lists:max([-1 | ets:select(Table, [{'$1', [], [{element, 1, '$1'}]}])])
+    catch error:badarg -> -1
+    end.
+
+%% Ra 2 opens a further table only to write to it, so a boot finds no empty one. Ra 3 also opens one after
+%% a snapshot, and needs it.
+remove_emptied(Touched) ->
+    #disk{uid = Uid, names = #{open_mem_tbls := Tables, log_ets := Owner} = Names} = get(?MODULE),
+    sys:get_state(Owner),
+    [ra_log_ets:execute_delete(Names, Uid, {delete, Table})
+     || not erlang:function_exported(ra_log, write_sparse, 3), [_ | Later] <- [ets:lookup(Tables, Uid)],
+        {_, Table} <- Later, lists:member(Table, Touched), ets:info(Table, size) =:= 0],
+    sys:get_state(Owner),
+    ok.
+
+send(#write{writer = Writer, commands = Commands}) -> gen_batch_server:cast_batch(Writer, Commands).
+writes() -> stoat_storm_line:to_list(line()).
+line() -> (get(?MODULE))#disk.line.
+
+set(Line) ->
+    put(?MODULE, (get(?MODULE))#disk{line = Line}),
+    ok.

@@ -1,0 +1,98 @@
+-module(stoat_storm_faults).
+%% Draws the faults of one queue. All its replicas derive the same subset of the kinds from the storm's
+%% seed, and for each episode a subset of the moments that trigger them. A seed does not fix the timing.
+-export([pause/1, strike/2]).
+-export_type([moment/0]).
+
+%% `timer`, a role that a replica has entered, or one of the other MOMENTS.
+-type moment() :: atom().
+
+-define(KINDS, [cut, stall, lag, late_votes, busy, slow_disk, suspect, elect, transfer, snapshot, crash, lose_writes]).
+-define(MOMENTS, [leader, candidate, pre_vote, await_condition, receive_snapshot, recovered, deposed, voted,
+                  truncated, snapshot_taken, snapshot_chunk, new_term_entry, committed, appended]).
+
+%% In milliseconds. No fault reaches into the lull at the end of an episode, in which the queue can work.
+-define(EPISODE, 6000).
+-define(LULL, 900).
+-define(SHORTEST, 20).
+
+%% The milliseconds until a replica's next `timer` moment.
+-spec pause(atom()) -> pos_integer().
+pause(Name) ->
+    case weather(Name) of
+        #{pause := Pause} -> rand:uniform(2 * Pause);
+        none -> 200
+    end.
+
+%% Perhaps begins a fault, and returns the orders for this replica. Its peers get theirs ahead of its next
+%% message.
+-spec strike(atom(), moment()) -> [term()].
+strike(Name, Moment) ->
+    case weather(Name) of
+        #{kinds := [_ | _] = Kinds, longest := Longest} = Weather when Longest > ?SHORTEST ->
+            case rand:uniform() < odds(Moment, Weather) of
+                true -> inject(Name, pick(Kinds), ?SHORTEST + rand:uniform(Longest - ?SHORTEST));
+                false -> []
+            end;
+        _ -> []
+    end.
+
+odds(timer, _) -> 1;
+odds(Moment, #{moments := Moments, odds := Odds}) ->
+    case lists:member(Moment, Moments) of
+        false -> 0;
+        true when Moment =:= committed; Moment =:= appended -> Odds / 25;
+        true -> Odds
+    end.
+
+weather(Name) ->
+    case stoat_storm:current() of
+        none -> none;
+        {Seed, Age, Left} ->
+            Time = Age + erlang:phash2({Seed, Name}, ?EPISODE),
+            Draw = fun(Key, Options) -> lists:nth(1 + erlang:phash2({Seed, Name, Key}, length(Options)), Options) end,
+            Episode = Time div ?EPISODE,
+            #{kinds => [Kind || Kind <- ?KINDS, Draw(Kind, [true, false])],
+              moments => [Moment || Moment <- ?MOMENTS, Draw({Episode, Moment}, [true, false])],
+              pause => Draw({Episode, pause}, [250, 500, 1000]),
+              odds => Draw({Episode, odds}, [0.3, 0.7]),
+              longest => lists:min([Draw({Episode, longest}, [150, 1000, 2500, 4500]),
+                                    ?EPISODE - ?LULL - Time rem ?EPISODE, Left - 100])}
+    end.
+
+inject(Name, Kind, Time) ->
+    Peers = case stoat_storm:peers() of [] -> []; All -> pick([All, [pick(All)]]) end,
+    {Length, Orders} = orders(Kind, Peers, Time),
+    Reached = lists:usort([Node || {Node, _} <- Orders] ++ [Peer || Kind =:= cut, Peer <- Peers]),
+    case {Kind, Orders} of
+        {_, []} -> ok;
+        {cut, _} -> [stoat_storm:note(Name, cut, Length, [node(), Peer]) || Peer <- Peers];
+        _ -> stoat_storm:note(Name, Kind, Length, Reached)
+    end,
+    Orders =:= [] orelse stoat_storm_steps:fault(Name, Kind, Length, Reached),
+    [stoat_storm:cut(Name, Peer, Length) || Kind =:= cut, Peer <- Peers],
+    [stoat_storm_replica:order({Name, Node}, Order) || {Node, Order} <- Orders, Node =/= node()],
+    [Order || {Node, Order} <- Orders, Node =:= node()].
+
+%% How long a fault lasts, and what it orders on which node.
+orders(cut, Peers, Time) -> {Time, [{node(), {cut, Peer}} || Peer <- Peers]};
+orders(stall, Peers, Time) -> {Time, delays(stall, Peers, Time)};
+orders(lag, Peers, Time) -> {Time, delays(rand:uniform(200), Peers, Time)};
+orders(late_votes, _, Time) -> {Time, [{node(), {delay, votes, rand:uniform(Time), Time}}]};
+orders(busy, _, Time) -> {Time, [{node(), {congest, Time}}]};
+orders(slow_disk, Peers, Time) -> {Time, some(Peers, {delay_writes, pick([stall, rand:uniform(300)]), Time})};
+orders(suspect, Peers, Time) -> {Time, some(Peers, {suspect, Time})};
+orders(elect, Peers, _) -> {0, some(Peers, elect)};
+orders(transfer, Peers, _) -> {0, [{node(), {transfer, pick([node() | Peers])}}]};
+orders(snapshot, Peers, _) -> {0, some(Peers, snapshot)};
+orders(crash, Peers, _) -> {0, pick([[{node(), crash}], some(Peers, crash)])};
+orders(lose_writes, Peers, Time) -> {Time, some(Peers, {lose_writes, Time})}.
+
+delays(Delay, Peers, Time) ->
+    Inward = [{node(), {delay, Peer, Delay, Time}} || Peer <- Peers],
+    Outward = [{Peer, {delay, node(), Delay, Time}} || Peer <- Peers],
+    pick([Inward, Outward, Inward ++ Outward]).
+
+some(Peers, Order) -> [{Node, Order} || Node <- pick([[node()], Peers, [node() | Peers]])].
+
+pick(Options) -> lists:nth(rand:uniform(length(Options)), Options).

@@ -1,0 +1,19 @@
+extension ScenarioLibrary {
+  /// Each calm period is longer than `LivenessPlan.stormDeadline`.
+  static let storm = """
+    name: storm
+    summary: Four storms of faults inside each quorum queue, with calm periods between them.
+    workload: generated
+    queues: 14
+    claim-liveness: true
+    deadlines: {drain: 25s}
+    # A small log rolls over during the run, so that replicas also recover from segments.
+    rabbitmq-conf: {raft: {wal_max_size_bytes: 4000000, segment_max_entries: 128}}
+    tail: 14s
+    steps:
+      - {at: 3s, fault: storm}
+      - {after: 34s, fault: storm}
+      - {after: 34s, fault: storm}
+      - {after: 34s, fault: storm}
+    """
+}

@@ -1,0 +1,94 @@
+import Checkers
+import Environment
+import Harness
+import Judging
+import Operations
+import Testing
+
+@testable import Stories
+
+/// The `step` lines of a trace: the rules that they name, their signs and their excerpts.
+@Suite struct ReplicaStepTests {
+  private static let repeatedEntries =
+    "follower follower 2 9 2 4 append,n2,2,4,1,2,4 ack,n2,2,6,2 unwritten_ack"
+  private static let newEntries =
+    "follower follower 2 9 2 4 append,n2,2,7,2,2,4 ack,n2,2,9,2 unwritten_ack"
+  private static let transfer = "leader await_condition 1 5 1 5 transfer,n2 - -"
+  private static let preVote =
+    "await_condition await_condition 2 5 1 5 pre_vote_request,n3,2,5,1 - -"
+  private static let resumption = "await_condition leader 2 5 1 5 timeout - unelected_leader"
+
+  /// The steps are those of n1, 1 ms apart, with spaces for tabs and `-` for an empty field.
+  private func traces(_ steps: [String]) -> ReplicaTraces {
+    let own = steps.enumerated().map { "step 0 \($0 * 1_000) \($1) ." }
+    return ReplicaTraces(of: Story.header.nodes) { node in
+      let lines = ["queue 0 / quorum"] + (node == NodeID(1) ? own : []) + ["end"]
+      let text = "stoat-trace 4\n" + lines.enumerated().map { "\($0) \($1)\n" }.joined()
+      return Array(text.replacing(" -", with: " ").replacing(" ", with: "\t").utf8)
+    }
+  }
+
+  private func finding(_ steps: String...) throws -> Finding {
+    var criteria = Story.criteria
+    criteria.traces = traces(steps)
+    var story = Story()
+    story.drained()
+    let report = CheckerSuite.check(
+      story.history, criteria: criteria, checkers: [StateMachineSafety.self])
+    return try #require(report.finding(.stateMachineSafety, of: QueueID(1)))
+  }
+
+  private func signs(_ steps: String...) throws -> StepSigns {
+    try #require(TraceSigns.all(in: traces(steps), of: ["quorum"])["quorum"]).steps
+  }
+
+  @Test func eachBrokenRuleIsOneViolation() throws {
+    let found = try finding(Self.repeatedEntries, Self.newEntries, Self.resumption)
+    #expect(found.judgement == .violated)
+    #expect(found.witnesses.map(\.raftFailure) == [.unwrittenAck, .unelectedLeader])
+    #expect(try finding(Self.transfer).judgement != .violated)
+  }
+
+  @Test func onlyAnAckOfRepeatedEntriesIsTheKnownOne() throws {
+    #expect(try signs(Self.repeatedEntries).known == [.unwrittenAck])
+    #expect(try signs(Self.repeatedEntries, Self.newEntries).known.isEmpty)
+  }
+
+  @Test func onlyATermFromAPreVoteIsTheKnownSecondLeader() throws {
+    #expect(try signs(Self.transfer, Self.preVote, Self.resumption).known == [.unelectedLeader])
+    let vote = Self.preVote.replacing("pre_vote_request", with: "vote_request")
+    #expect(try signs(Self.transfer, vote, Self.resumption).known.isEmpty)
+  }
+
+  @Test func aSnapshotCountsAsInterruptedUntilTheReplicaStarts() throws {
+    let part = "follower receive_snapshot 2 5 1 5 snapshot,n2,2,90,2 - -"
+    let kill = "receive_snapshot receive_snapshot 2 5 1 5 killed - -"
+    let crash = "recover recover 0 0 0 0 crashed,,corrupt_log - -"
+    let start = "recovered follower 2 5 1 5 restart - -"
+    #expect(try signs(part, kill, crash).hasInterruptedSnapshot)
+    #expect(try !signs(part, kill, crash, start).hasInterruptedSnapshot)
+    #expect(try !signs(start, "follower follower 2 5 1 5 killed - -", crash).hasInterruptedSnapshot)
+  }
+
+  @Test func newsCountsAsIgnoredOnlyIfTheSameLeaderResumes() throws {
+    let news = "await_condition await_condition 1 5 1 5 nodeup,n3 - -"
+    let resumed = "await_condition leader 1 5 1 5 timeout - -"
+    let elected = "candidate leader 3 5 1 5 vote,,3 - -"
+    #expect(try signs(Self.transfer, news, resumed).ignored(.nodeup, before: .never) == [NodeID(3)])
+    #expect(try signs(Self.transfer, news, resumed).ignored(.unsuspend, before: .never).isEmpty)
+    #expect(try signs(Self.transfer, news, resumed, elected).ignored(.nodeup, before: .never) == [])
+  }
+
+  @Test func anExcerptEndsWithTheFirstBrokenStepAndSkipsRoutine() throws {
+    let routine = Array(repeating: "leader leader 1 5 1 5 ack,n2,1,5,1 - -", count: 100)
+    let election = "candidate leader 1 0 0 0 vote,,1 - -"
+    let steps = [election] + routine + [Self.transfer, Self.preVote, Self.resumption] + routine
+    let failure = (Story.header.queues[1], Instant.never)
+    let excerpt = try #require(
+      StepExcerpt.all(in: traces(steps), before: [failure], origin: 0).first)
+    #expect(
+      excerpt.value.steps.map(\.received.kind) == [
+        .vote, .ack, .transfer, .preVoteRequest, .timeout,
+      ])
+  }
+}
