@@ -3,6 +3,8 @@
 Start it with run.sh. With --two, the queue has two members, and with --control three.
 """
 
+import os
+import signal
 import subprocess
 import sys
 import time
@@ -12,12 +14,20 @@ import pika  # type: ignore[import]
 MEMBERS = 3 if "--control" in sys.argv else 2 if "--two" in sys.argv else 1
 QUEUE = f"members-{MEMBERS}"
 
+
+def give_up(*_: object) -> None:
+    print("BUG: the queue has confirmed no publish 30 s after the end of maintenance", flush=True)
+    os._exit(1)  # Closing the connection would wait for the queue too.
+
+
 with pika.BlockingConnection(pika.ConnectionParameters("n1")) as connection:
     arguments = {"x-queue-type": "quorum", "x-quorum-initial-group-size": MEMBERS}
     connection.channel().queue_declare(QUEUE, durable=True, arguments=arguments)
 subprocess.run(["on", "n1", "rabbitmq-upgrade -q drain && sleep 3 && rabbitmq-upgrade -q revive"], check=True)
 
-for _ in range(30):
+signal.signal(signal.SIGALRM, give_up)
+signal.alarm(30)
+while True:
     try:
         with pika.BlockingConnection(pika.ConnectionParameters("n1")) as connection:
             channel = connection.channel()
@@ -27,5 +37,3 @@ for _ in range(30):
         sys.exit(0)
     except pika.exceptions.NackError:
         time.sleep(1)
-print("BUG: the queue still nacks every publish 30 s after the end of maintenance")
-sys.exit(1)
