@@ -17,6 +17,7 @@ package struct StepSigns {
   package var known: Set<RaftFailure> {
     let signs: [(RaftFailure, (ReplicaStep) -> Bool)] = [
       (.unwrittenAck, Self.acksRepeatedEntries), (.unelectedLeader, leadsTermOfPreVote),
+      (.unverifiedAck, Self.acksAfterWrite), (.falseAck, Self.acksReplacedEntry),
     ]
     return Set(
       signs.filter { rule, isKnown in
@@ -32,6 +33,14 @@ package struct StepSigns {
       return own[..<kill].contains { $0.nextRole == .receiveSnapshot }
         && own[kill...].contains { $0.received.kind == .crashed }
         && !own[kill...].contains { $0.received.kind == .restart }
+    }
+  }
+
+  /// Whether a replica started with a state beyond the end of its log, and crashed afterwards.
+  package var hasCheckpointBeyondLog: Bool {
+    steps.grouped(by: \.node).contains { own in
+      own.drop { $0.received.kind != .restart || $0.commitIndex <= $0.lastIndex }
+        .contains { $0.received.kind == .crashed }
     }
   }
 
@@ -54,6 +63,18 @@ package struct StepSigns {
       let count = step.received.number(at: 3), count > 0, previous &+ count < step.lastIndex
     else { return false }
     return step.sent.allSatisfy { $0.kind == .ack && $0.number(at: 1) == previous &+ count }
+  }
+
+  /// `unverified-ack`: the follower did not answer its leader, but its own log writer.
+  private static func acksAfterWrite(_ step: ReplicaStep) -> Bool {
+    step.received.kind == .written
+  }
+
+  /// `outdated-ack`: the follower named an entry from before the term in which its log now ends.
+  private static func acksReplacedEntry(_ step: ReplicaStep) -> Bool {
+    step.sent.contains {
+      [.ack, .reject].contains($0.kind) && $0.number(at: 2).map { $0 < step.lastTerm } == true
+    }
   }
 
   /// `two-leaders`: the replica got its term from a pre-vote while it waited for a transfer.

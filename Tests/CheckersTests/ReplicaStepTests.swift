@@ -54,6 +54,20 @@ import Testing
     #expect(try signs(Self.repeatedEntries, Self.newEntries).known.isEmpty)
   }
 
+  @Test func onlyAnUnverifiedAckAfterAWriteIsTheKnownOne() throws {
+    let written = "follower follower 3 9 2 4 written ack,n2,3,9,2 unverified_ack"
+    let answer = written.replacing("written", with: "append,n2,3,4,1,0,4")
+    #expect(try signs(written).known == [.unverifiedAck])
+    #expect(try signs(written, answer).known.isEmpty)
+  }
+
+  @Test func onlyAFalseAckOfAnEarlierTermIsTheKnownOne() throws {
+    let replaced = "follower follower 3 6 3 4 append,n2,3,6,3,0,4 ack,n2,3,9,2 false_ack"
+    let invented = replaced.replacing("ack,n2,3,9,2", with: "ack,n2,3,9,3")
+    #expect(try signs(replaced).known == [.falseAck])
+    #expect(try signs(replaced, invented).known.isEmpty)
+  }
+
   @Test func onlyATermFromAPreVoteIsTheKnownSecondLeader() throws {
     #expect(try signs(Self.transfer, Self.preVote, Self.resumption).known == [.unelectedLeader])
     let vote = Self.preVote.replacing("pre_vote_request", with: "vote_request")
@@ -68,6 +82,16 @@ import Testing
     #expect(try signs(part, kill, crash).hasInterruptedSnapshot)
     #expect(try !signs(part, kill, crash, start).hasInterruptedSnapshot)
     #expect(try !signs(start, "follower follower 2 5 1 5 killed - -", crash).hasInterruptedSnapshot)
+  }
+
+  @Test func aCheckpointIsBeyondTheLogOnlyAtAStartBeforeACrash() throws {
+    let (short, whole) = (
+      "recovered follower 1 2 1 13 restart - -", "recovered follower 1 13 1 13 restart - -"
+    )
+    let crash = "follower follower 1 2 1 13 crashed,,assert - -"
+    #expect(try signs(short, crash).hasCheckpointBeyondLog)
+    #expect(try !signs(whole, crash).hasCheckpointBeyondLog)
+    #expect(try !signs(crash, short).hasCheckpointBeyondLog)
   }
 
   @Test func newsCountsAsIgnoredOnlyIfTheSameLeaderResumes() throws {

@@ -16,7 +16,7 @@
                {leader_drops_tail, leader_overwrite}, {overstates_commit, false_append},
                {commits_old_terms, earlier_term_commit}, {commits_alone, minority_commit},
                {applies_all, uncommitted_apply}, {unapplies, removed_commit}, {acks_early, unwritten_ack},
-               {acks_own_tail, outdated_ack}, {loses_written, forgotten_entry}]).
+               {acks_own_tail, unverified_ack}, {misstates_ack, false_ack}, {loses_written, forgotten_entry}]).
 
 %% `log` has the term of each entry. `matched` is how far it is known to equal that of `leader`.
 -record(replica, {id, bug, peers, role = follower, term = 0, vote, votes = 0, log = [], written = 0, commit = 0,
@@ -131,7 +131,8 @@ follow(Commit, #replica{commit = Own, matched = Matched} = R) -> R#replica{commi
 ack(#replica{leader = undefined} = R) -> {R, []};
 ack(#replica{id = Id, bug = Bug, leader = Leader, matched = Matched, written = Written} = R) ->
     Index = case Bug of acks_early -> Matched; acks_own_tail -> Written; _ -> min(Matched, Written) end,
-    {R, [{Leader, {ack, Id, R#replica.term, position(min(Index, length(R#replica.log)), R)}}]}.
+    {Acked, Term} = position(min(Index, length(R#replica.log)), R),
+    {R, [{Leader, {ack, Id, R#replica.term, {Acked, if Bug =:= misstates_ack -> R#replica.term; true -> Term end}}}]}.
 
 replicate(#replica{id = Id, term = Term, log = Log, next = Next} = R) ->
     Commit = R#replica.commit + length([1 || R#replica.bug =:= overstates_commit]),

@@ -19,7 +19,7 @@ import Testing
       "erl",
       ["-noshell", "-pa", scratch.path, "-run", "raft_model", "main", "200", "-s", "init", "stop"])
     let lines = output.split(separator: "\n").map { $0.split(separator: " ") }
-    #expect(lines.count == 19 && lines.first == ["none", "none"])
+    #expect(lines.count == 20 && lines.first == ["none", "none"])
     for line in lines.dropFirst() { #expect(line.dropFirst(2).contains(line[1]), "\(line)") }
   }
 

@@ -1,11 +1,12 @@
 #!/usr/bin/env escript
-%% Reproduces three bugs on an unmodified Ra, with its own timers. The script only stops, suspends and
+%% Reproduces five bugs on an unmodified Ra, with its own timers. The script only stops, suspends and
 %% disconnects replicas.
 %%
 %%   ERL_LIBS=path/to/rabbitmq/plugins escript ra-bugs.escript BUG [--control]
 %%
-%% BUG is unwritten-ack, two-leaders or snapshot-gap. The replicas a, b and c share one Erlang VM. Each has
-%% its own Ra system, which stands for its node. Their data and Ra's log go to a new temporary directory.
+%% BUG is unwritten-ack, unverified-ack, two-leaders, snapshot-gap or early-checkpoint. The replicas a, b and c
+%% share one Erlang VM. Each has its own Ra system, which stands for its node. Their data and Ra's log go to a
+%% new temporary directory.
 %%
 %% Exit codes: 0 the bug did not show, 1 it did, 2 the steps could not be carried out.
 -module(ra_bugs).
@@ -18,7 +19,7 @@
 -type mode() :: bug | control.
 -type verdict() :: {bug, io_lib:chars()} | no_bug.
 -type message() :: integer().
--type command() :: {publish, message()} | purge | snapshot | read.
+-type command() :: {publish, message()} | purge | snapshot | checkpoint | read.
 -type queue() :: [{ra:index(), message()}].
 
 -define(REPLICAS, [a, b, c]).
@@ -32,14 +33,17 @@ main(_) -> usage().
 
 -spec run(string(), mode()) -> no_return().
 run("unwritten-ack", Mode) -> conclude(fun unwritten_ack/1, Mode);
+run("unverified-ack", Mode) -> conclude(fun unverified_ack/1, Mode);
 run("two-leaders", Mode) -> conclude(fun two_leaders/1, Mode);
 run("snapshot-gap", Mode) -> conclude(fun snapshot_gap/1, Mode);
+run("early-checkpoint", Mode) -> conclude(fun early_checkpoint/1, Mode);
 run(_, _) -> usage().
 
 -spec usage() -> no_return().
 usage() ->
     io:put_chars(standard_error,
-                 "usage: ra-bugs.escript unwritten-ack|two-leaders|snapshot-gap [--control]\n"),
+                 "usage: ra-bugs.escript unwritten-ack|unverified-ack|two-leaders|snapshot-gap|early-checkpoint "
+                 "[--control]\n"),
     halt(2).
 
 -spec conclude(fun((mode()) -> verdict()), mode()) -> no_return().
@@ -85,10 +89,47 @@ unwritten_ack(Mode) ->
     stop_node(b),
     ok = restart_node(b),
     ok = restart_replica(c),
-    case Confirmed -- read(b) of
-        [] -> no_bug;
-        Lost -> {bug, io_lib:format("~b confirmed messages are lost", [length(Lost)])}
-    end.
+    losses(Confirmed, b).
+
+%% A follower that finishes writing entries of an earlier term acks them to the new leader, which lacks them.
+%% In the control, the leader has replaced them by then.
+-spec unverified_ack(mode()) -> verdict().
+unverified_ack(Mode) ->
+    %% a gets 60 entries that it does not write yet, and b gets the first 20.
+    stop_replica(c),
+    ok = sys:suspend(log_writer(a)),
+    publish(a, lists:seq(1, 20)),
+    timer:sleep(500),
+    stop_replica(b),
+    publish(a, lists:seq(21, 60)),
+
+    %% Without its name, a receives nothing from the others, and misses the election.
+    OldLeader = whereis(a),
+    ok = sys:suspend(OldLeader),
+    true = unregister(a),
+    ok = restart_replica(b),
+    ok = restart_replica(c),
+    ok = ra:trigger_election(id(b)),
+    [_ | _] = read(b),
+    true = register(a, OldLeader),
+
+    %% a rejects the next entry, and b goes back. Its first batch has only entries that a has too.
+    publish(b, [100]),
+    ok = sys:suspend(b),
+    take_turn(a),
+    take_turn(b),
+    stop_replica(c),
+    publish(b, lists:seq(101, 150)),
+    Order = case Mode of bug -> [a, log_writer(a)]; control -> [a, b, log_writer(a)] end,
+    [begin ok = sys:resume(Name), timer:sleep(200) end || Name <- Order],
+    stop_replica(a),
+    ok = sys:resume(b),
+    Confirmed = confirms(),
+    io:format("Confirmed while c is down: ~w~n", [Confirmed]),
+    stop_node(b),
+    ok = restart_replica(a),
+    ok = restart_replica(c),
+    losses(Confirmed, c).
 
 %% A leader that hands over takes the next term from a pre-vote, and later leads that term too.
 %% In the control, there is no pre-vote.
@@ -169,6 +210,27 @@ snapshot_gap(Mode) ->
             no_bug
     end.
 
+%% A follower saves a checkpoint after entries that it has not written, and then loses these entries.
+%% In the control, it has written them.
+-spec early_checkpoint(mode()) -> verdict().
+early_checkpoint(Mode) ->
+    case Mode of
+        bug -> ok = sys:suspend(log_writer(b));
+        control -> ok
+    end,
+    publish(a, lists:seq(1, 10)),
+    {ok, _, _} = ra:process_command(id(a), checkpoint),
+    publish(a, [11]),
+    Confirmed = confirms(),
+    io:format("b has written up to ~b. Its checkpoints are ~p.~n",
+              [metric(b, last_written_index), filelib:wildcard("b/b/checkpoints/*")]),
+    stop_node(b),
+    _ = restart_node(b),
+    case await(fun() -> applied(b) =:= Confirmed end, 60000) of
+        true -> no_bug;
+        false -> {bug, "b does not catch up in 60 s"}
+    end.
+
 %%% The state machine: a queue whose messages are live entries, as in a quorum queue
 
 -spec init(map()) -> queue().
@@ -177,6 +239,7 @@ init(_) -> [].
 -spec apply(map(), command(), queue()) -> {queue(), term(), list()}.
 apply(#{index := Index}, {publish, Message}, Queue) -> {Queue ++ [{Index, Message}], ok, []};
 apply(#{index := Index}, snapshot, Queue) -> {Queue, Index, [{release_cursor, Index, Queue}]};
+apply(#{index := Index}, checkpoint, Queue) -> {Queue, Index, [{checkpoint, Index, Queue}]};
 apply(_, purge, _) -> {[], ok, []};
 apply(_, read, Queue) -> {Queue, messages(Queue), []}.
 
@@ -207,6 +270,13 @@ confirms() ->
 read(Replica) ->
     {ok, Messages, _} = ra:process_command(id(Replica), read, 30000),
     Messages.
+
+-spec losses([message()], replica()) -> verdict().
+losses(Confirmed, Replica) ->
+    case Confirmed -- read(Replica) of
+        [] -> no_bug;
+        Lost -> {bug, io_lib:format("~b confirmed messages are lost", [length(Lost)])}
+    end.
 
 %% Returns the messages in this replica's own state.
 -spec applied(replica()) -> [message()] | down.
@@ -253,7 +323,8 @@ replica_config(Replica) ->
       cluster_name => queue,
       initial_members => [id(Member) || Member <- ?REPLICAS],
       machine => {module, ?MODULE, #{}},
-      log_init_args => #{uid => Uid, min_snapshot_interval => 0, snapshot_interval => 0},
+      log_init_args => #{uid => Uid, min_snapshot_interval => 0, snapshot_interval => 0,
+                         min_checkpoint_interval => 0},
       tick_timeout => 5000,
       max_append_entries_rpc_batch_size => 16}.
 
@@ -288,6 +359,13 @@ restart_with_stalled_disk(Replica) ->
     ok = sys:suspend(a),
     ok = restart_replica(Replica),
     ok = sys:suspend(log_writer(Replica)).
+
+%% Lets a suspended replica handle what has reached it.
+-spec take_turn(replica()) -> ok.
+take_turn(Replica) ->
+    ok = sys:resume(Replica),
+    timer:sleep(200),
+    ok = sys:suspend(Replica).
 
 -spec leader_term(replica()) -> pos_integer() | none.
 leader_term(Replica) ->

@@ -122,18 +122,7 @@ extension KnownBug {
       cause: "Its call exits with `shutdown`, after which its supervisor does not restart it.",
       symptoms: [.noOrphans, .eventualDrain, .progress],
       conditions: [.fault(.crashSegmentWriter), .noCrash], signs: [.state(.missingReplica)]),
-    KnownBug(
-      scenario: "outdated-ack",
-      title: "A leader commits alone after a follower's longer log was replaced",
-      links: ["https://github.com/rabbitmq/ra/pull/637"],
-      versions: "seen on 3.13.7 and 4.2.5; the fix is in 4.3.3", fixedIn: [4, 3, 3],
-      isCauseConfirmed: false,
-      cause: "Until the new entries are on disk, the follower acks the end of its old log.",
-      symptoms: [
-        .stateMachineSafety, .atLeastOnce, .replicasAgree, .flaggedRedelivery, .noOrphans,
-        .eventualDrain, .progress,
-      ],
-      signs: [.outdatedAck, .disputedMessages]),
+    outdatedAck,
     KnownBug(
       scenario: "ignored-snapshot",
       title: "A replica with uncommitted entries ignores a snapshot, and stalls for two minutes",
@@ -151,4 +140,17 @@ extension KnownBug {
       symptoms: [.cleanLogs], crashSite: "ra_server_proc:leader",
       conditions: [.crashReason("{await_condition")]),
   ]
+
+  static let outdatedAck = KnownBug(
+    scenario: "outdated-ack",
+    title: "A leader commits alone after a follower's longer log was replaced",
+    links: ["https://github.com/rabbitmq/ra/pull/637"],
+    versions: "seen on 3.13.7 and 4.2.5; the fix is in 4.3.3", fixedIn: [4, 3, 3],
+    isCauseConfirmed: false,
+    cause: "Until the new entries are on disk, the follower acks the end of its old log.",
+    symptoms: [
+      .stateMachineSafety, .atLeastOnce, .replicasAgree, .flaggedRedelivery, .noOrphans,
+      .eventualDrain, .progress,
+    ],
+    signs: [.outdatedAck, .disputedMessages])
 }

@@ -15,13 +15,22 @@ extension KnownBug {
   private static let withSignsInSteps: [KnownBug] =
     forms(of: unwrittenAck, breaking: .unwrittenAck)
     + forms(of: twoLeaders, breaking: .unelectedLeader)
-    + twoLeaderCrashes + failedTransfers + [snapshotGap]
+    + forms(of: unverifiedAck, breaking: .unverifiedAck)
+    + forms(of: outdatedAck, breaking: .falseAck)
+    + twoLeaderCrashes + failedTransfers + [snapshotGap, earlyCheckpoint]
 
   private static let unwrittenAck = KnownBug(
     scenario: StormBug.unwrittenAck.rawValue,
     title: "A follower acks entries that it has not written if it receives them twice", links: [],
     versions: "seen on 4.2.5 and 4.3.6", isCauseConfirmed: true,
     cause: "It acks repeated entries from its memory tables.", symptoms: [.stateMachineSafety])
+
+  private static let unverifiedAck = KnownBug(
+    scenario: StormBug.unverifiedAck.rawValue,
+    title: "A follower acks entries of an earlier term that its leader does not have", links: [],
+    versions: "seen on 4.2.5 and 4.3.6", isCauseConfirmed: false,
+    cause: "When it has written them, it reports the end of its log to the new leader.",
+    symptoms: [.stateMachineSafety])
 
   private static let twoLeaders = KnownBug(
     scenario: StormBug.twoLeaders.rawValue,
@@ -52,8 +61,7 @@ extension KnownBug {
     KnownBug(
       scenario: "missed-nodeup",
       title: "A consumer stays suspected if its node reconnects during a failed transfer",
-      links: [],
-      versions: "seen on 4.3.6", isCauseConfirmed: false,
+      links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
       cause:
         "A leader that waits for a transfer ignores that a node is up, and does not ask again.",
       symptoms: [.progress, .eventualDrain, .noOrphans], signs: [.missedNodeUp]),
@@ -62,8 +70,7 @@ extension KnownBug {
   private static let redirectAfterSnapshot = KnownBug(
     scenario: "redirect-after-snapshot",
     title: "A replica crashes if a request reaches it just after an interrupted snapshot",
-    links: [],
-    versions: "seen on 4.3.6", isCauseConfirmed: false,
+    links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: false,
     cause: "It forgets its leader, but keeps the monitor of that leader.", symptoms: [.cleanLogs],
     crashSite: "ra_server_proc:maybe_redirect", conditions: [.crashReason("#Ref<")])
 
@@ -78,12 +85,25 @@ extension KnownBug {
     crashSite: "ra_log:init", conditions: [.crashReason("gap_between_snapshot_and_log_range")],
     signs: [.interruptedSnapshot])
 
+  private static let earlyCheckpoint = KnownBug(
+    scenario: StormBug.earlyCheckpoint.rawValue,
+    title: "A replica keeps crashing if it loses unwritten entries that its checkpoint covers",
+    links: [], versions: "seen on 4.2.5 and 4.3.6", isCauseConfirmed: false,
+    cause: "It starts from the checkpoint, and then refuses the entries before it.",
+    symptoms: [
+      .cleanLogs, .replicasAgree, .eventualDrain, .progress, .noOrphans, .noInternalErrors,
+    ],
+    crashSite: "ra_server:handle_follower", conditions: [.crashReason("{assert,")],
+    signs: [.checkpointBeyondLog])
+
   /// The broken step alone, and the step with what it can lead to.
   private static func forms(of bug: KnownBug, breaking rule: RaftFailure) -> [KnownBug] {
     var (alone, harmful) = (bug, bug)
+    alone.symptoms = [.stateMachineSafety]
     alone.signs = [.brokenStep(rule)]
-    harmful.symptoms += [
-      .atLeastOnce, .replicasAgree, .flaggedRedelivery, .noOrphans, .eventualDrain, .progress,
+    harmful.symptoms = [
+      .stateMachineSafety, .atLeastOnce, .replicasAgree, .flaggedRedelivery, .noOrphans,
+      .eventualDrain, .progress,
     ]
     harmful.signs = [.harmAfterStep(rule), .disputedMessages]
     return [alone, harmful]

@@ -62,6 +62,8 @@ package struct KnownBug: Hashable, Sendable {
     case harmAfterStep(RaftFailure)
     /// A replica was killed while it received a snapshot, and has not run since.
     case interruptedSnapshot
+    /// A replica started with a state beyond the end of its log, and crashed afterwards.
+    case checkpointBeyondLog
     /// During a failed transfer, the leader ignored that it could send to a stalled node again.
     case suspendedPeer
     /// Likewise, that the node of each starved consumer had reconnected.

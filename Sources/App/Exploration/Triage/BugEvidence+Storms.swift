@@ -19,10 +19,11 @@ extension BugEvidence {
       && raftFailures(of: queue).allSatisfy { failure in
         failure.map(steps.known.contains) == true
           || failure == .twoLeaders && steps.known.contains(.unelectedLeader)
+          || failure == .outdatedAck && !steps.known.isDisjoint(with: [.falseAck, .unverifiedAck])
       }
   }
 
-  /// The first witness is the first broken step. A second leader can do any harm, but an unwritten
+  /// The first witness is the first broken step. A second leader can do any harm, but a wrong
   /// ack only by losing a commit.
   func hasHarm(_ queue: QueueResult, after rule: RaftFailure, _ steps: StepSigns) -> Bool {
     let failures = raftFailures(of: queue)

@@ -189,6 +189,7 @@ final class BugEvidence {
     case .harmAfterStep(let rule):
       return trace.map { hasHarm(queue, after: rule, $0.steps) } == true
     case .interruptedSnapshot: return trace?.steps.hasInterruptedSnapshot == true
+    case .checkpointBeyondLog: return trace?.steps.hasCheckpointBeyondLog == true
     case .suspendedPeer: return trace.map { hasIgnored(.unsuspend, in: queue, $0.steps) } == true
     case .missedNodeUp: return trace.map { hasIgnored(.nodeup, in: queue, $0.steps) } == true
     case .replayedDeliveries: return hasReplayedDeliveries(queue, after: trace?.replays ?? [])
@@ -270,7 +271,7 @@ final class BugEvidence {
       .lossesAfterResend, .backlogLostInMaintenance, .skipAtSubscription, .starvedSinceElection,
       .starvedOnRemovedReplica, .missedRoutes, .logged, .partitionAtReset, .partitionAfterPause,
       .brokenStep, .harmAfterStep, .interruptedSnapshot, .suspendedPeer, .missedNodeUp,
-      .replayedDeliveries:
+      .replayedDeliveries, .checkpointBeyondLog:
       return false
     }
   }

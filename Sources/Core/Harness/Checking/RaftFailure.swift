@@ -15,6 +15,8 @@ package enum RaftFailure: String, Hashable, Sendable, CaseIterable {
   // Only the steps of a storm show these.
   case unelectedLeader = "unelected-leader"
   case unwrittenAck = "unwritten-ack"
+  case unverifiedAck = "unverified-ack"
+  case falseAck = "false-ack"
   case forgottenEntry = "forgotten-entry"
   case removedCommit = "removed-commit"
   case uncommittedApply = "uncommitted-apply"
@@ -45,6 +47,8 @@ package enum RaftFailure: String, Hashable, Sendable, CaseIterable {
     case .outdatedAck: "a leader counted a follower's replaced entries as a copy"
     case .unelectedLeader: "a replica led a term whose election it had not won"
     case .unwrittenAck: "a follower acked entries that it had not written"
+    case .unverifiedAck: "a follower acked entries that it had not compared with its leader's"
+    case .falseAck: "a follower acked an entry that it no longer had"
     case .forgottenEntry: "a replica restarted without entries that it had acked"
     case .removedCommit: "a replica removed an entry that it had applied"
     case .uncommittedApply: "a replica applied an entry that no leader had committed"

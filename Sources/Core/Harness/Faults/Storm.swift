@@ -6,6 +6,9 @@ package enum StormBug: String, Hashable, Sendable, CaseIterable {
   case twoLeaders = "two-leaders"
   case snapshotGap = "snapshot-gap"
   case suspendedPeer = "suspended-peer"
+  case unverifiedAck = "unverified-ack"
+  case outdatedAck = "outdated-ack"
+  case earlyCheckpoint = "early-checkpoint"
 }
 
 extension FaultOptionKey where Value == Duration {

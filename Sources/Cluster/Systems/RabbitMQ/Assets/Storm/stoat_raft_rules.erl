@@ -2,7 +2,7 @@
 %% What Raft allows one step of one replica to do, from figures 2 and 3 of "In Search of an Understandable
 %% Consensus Algorithm" (Ongaro and Ousterhout, 2014). It knows nothing of Ra, and trusts no replica's own
 %% record of votes, acks or writes. Its memory does not grow with the log.
--export([new/0, check/2]).
+-export([new/0, check/2, matched/2]).
 -export_type([step/0, message/0, memory/0]).
 
 -type index() :: non_neg_integer().
@@ -28,7 +28,9 @@
 
 %% `runs` has the first known index of each term of the log, latest first. `committed` is the highest index
 %% that any leader has called committed, and `acked` the highest that this replica has promised to keep.
--record(memory, {term = 0, vote, votes = {0, 0}, led, acks = #{}, runs = [], committed = 0, acked = 0}).
+%% `matched` is a term, and the index up to which its leader's log is known to equal this one.
+-record(memory, {term = 0, vote, votes = {0, 0}, led, acks = #{}, runs = [], committed = 0, acked = 0,
+                 matched = {0, 0}}).
 -opaque memory() :: #memory{}.
 
 -spec new() -> memory().
@@ -39,12 +41,17 @@ new() -> #memory{}.
 check(#{received := restart, 'after' := #{term := Term, last := {Index, _} = Last, applied := Applied}}, Memory) ->
     #memory{term = Known, vote = Vote, committed = Committed, acked = Acked} = Memory,
     {[forgotten_vote || Term < Known] ++ [forgotten_entry || Index < Acked],
-     #memory{term = Term, vote = Vote, runs = [Last], committed = max(Committed, Applied), acked = min(Acked, Index)}};
+     #memory{term = Term, vote = Vote, runs = [Last], committed = max(Committed, Applied), acked = min(Acked, Index),
+             matched = Memory#memory.matched}};
 check(Step, Old) ->
     New = learn(Step, Old),
     Rules = terms(Step, Old, New) ++ votes(Step, Old) ++ log_matching(Step, Old, New) ++ commits(Step, New) ++
         acks(Step, New),
     {lists:usort(Rules), remember(Step, New)}.
+
+%% How far the appends of this term have shown that the replica's log equals the leader's.
+-spec matched(raft_term(), memory()) -> index().
+matched(Term, #memory{matched = Matched}) -> case Matched of {Term, Index} -> Index; _ -> 0 end.
 
 %%% Rules
 
@@ -98,13 +105,16 @@ commits(#{node := Node, before := Before, 'after' := After, unwritten := Unwritt
         [uncommitted_apply || Applied > max(Known, map_get(applied, Before))] ++
         [removed_commit || Applied < map_get(applied, Before)].
 
-%% An ack covers only entries that are on disk, and that its leader has too.
-acks(#{received := Received, 'after' := After, sent := Sent} = Step, Memory) ->
-    #{role := Role, term := Term, last := {Last, _}} = After,
-    [unwritten_ack || {Kind, _, _, {Index, _}} <- Sent, Kind =:= ack orelse Kind =:= reject,
-                      is_unwritten(Index, Step)] ++
-        [outdated_ack || Role =:= leader, {ack, _, In, {Index, _} = Acked} <- [Received], In =:= Term,
-                         Index > Last orelse contradicts(Acked, Memory)].
+%% An ack covers only entries that the follower has, that are on disk, and that its leader has too. The leader
+%% has what is committed, and all of a log that ends in its term.
+acks(#{'after' := #{term := Term, last := {Last, LastTerm}, applied := Applied}, sent := Sent} = Step, Memory) ->
+    Replies = [Reply || {Kind, _, _, _} = Reply <- Sent, Kind =:= ack orelse Kind =:= reject],
+    IsMissing = fun({_, _, _, {Index, _} = Position}) -> Index > Last orelse contradicts(Position, Memory) end,
+    {Missing, Present} = lists:partition(IsMissing, Replies),
+    [false_ack || Missing =/= []] ++
+        [unwritten_ack || {_, _, _, {Index, _}} <- Present, is_unwritten(Index, Step)] ++
+        [unverified_ack || LastTerm =/= Term, {ack, _, In, {Index, _}} <- Present, In =:= Term,
+                           Index > max(Applied, matched(Term, Memory))].
 
 %% A majority already has what is committed.
 is_unwritten(Index, #{'after' := #{applied := Applied}, unwritten := Unwritten}) ->
@@ -123,10 +133,10 @@ agrees({append, _, Term, _, Entries, _}, Index, #{last := {_, LastTerm}}, Memory
 %%% Memory
 
 %% What the received message and the appended entries add.
-learn(#{before := Before, received := Received, 'after' := After, appended := Appended}, Memory) ->
+learn(#{before := Before, received := Received, 'after' := After, appended := Appended} = Step, Memory) ->
     #{role := Role, term := Term, last := Last} = After,
     Runs = lists:foldl(fun add_entry/2, Memory#memory.runs, Appended),
-    Learnt = learn(Received, Before, Memory#memory{runs = end_at(Last, Runs)}),
+    Learnt = learn(Received, Before, (learn_match(Step, Memory))#memory{runs = end_at(Last, Runs)}),
     case map_get(role, Before) of
         candidate when Role =:= leader -> Learnt#memory{led = Term, acks = #{}};
         _ -> Learnt
@@ -144,6 +154,14 @@ learn({Kind, Peer, Term, {Index, _} = Position}, #{term := Term}, #memory{acks =
         false -> Memory#memory{acks = Acks#{Peer => max(Index, maps:get(Peer, Acks, 0))}}
     end;
 learn(_, _, Memory) -> Memory.
+
+learn_match(#{before := #{last := {Last, _}}, received := {append, _, Term, {Index, _} = Previous, Entries, _},
+              'after' := #{role := follower, term := Term}, sent := Sent}, Memory) when Index =< Last ->
+    case lists:keymember(reject, 1, Sent) orelse contradicts(Previous, Memory) of
+        true -> Memory;
+        false -> Memory#memory{matched = {Term, max(Index + length(Entries), matched(Term, Memory))}}
+    end;
+learn_match(_, Memory) -> Memory.
 
 %% What the replica has promised in this step.
 remember(#{node := Node, received := Received, 'after' := After, sent := Sent} = Step, Memory) ->

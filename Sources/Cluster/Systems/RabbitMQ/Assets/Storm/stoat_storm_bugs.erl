@@ -1,15 +1,38 @@
 -module(stoat_storm_bugs).
 %% Neutralises the known bugs that a storm is told to avoid. Each is bounded by the bug's cause, and only
-%% loses or delays a message, or omits a fault. docs/reports has a page for each.
--export([avoids_effect/2, avoids_message/3, avoids_death/1]).
+%% loses or delays a message, or omits a checkpoint or a fault.
+%% docs/reports has a page for each.
+-export([avoids_effect/3, avoids_message/3, avoids_death/1]).
+
+-spec avoids_effect(term(), gen_statem:event_type(), map()) -> boolean().
+avoids_effect({cast, _, {_, {append_entries_reply, _, _, _, _, _} = Reply}}, Type, Server) ->
+    is_unwritten(Reply, Server) andalso stoat_storm:avoids('unwritten-ack') orelse
+        Type =:= info andalso is_unverified(Reply, Server) andalso stoat_storm:avoids('unverified-ack') orelse
+        is_outdated(Reply, Server) andalso stoat_storm:avoids('outdated-ack');
+%% early-checkpoint: a replica saves the state after entries that it has not written.
+avoids_effect({checkpoint, Index, _}, _, #{log := Log}) ->
+    element(1, ra_log:last_written(Log)) < Index andalso stoat_storm:avoids('early-checkpoint');
+avoids_effect(_, _, _) -> false.
 
 %% unwritten-ack: a follower acks repeated entries, short of the end of its log, from memory.
--spec avoids_effect(term(), map()) -> boolean().
-avoids_effect({cast, _, {_, {append_entries_reply, _, true, Next, Index, _}}}, #{log := Log}) when Next =:= Index + 1 ->
+is_unwritten({_, _, IsSuccess, Next, Index, _}, #{log := Log}) ->
     {Written, _} = ra_log:last_written(Log),
     {Last, _} = ra_log:last_index_term(Log),
-    Written < Index andalso Index < Last andalso stoat_storm:avoids('unwritten-ack');
-avoids_effect(_, _) -> false.
+    IsSuccess andalso Next =:= Index + 1 andalso Written < Index andalso Index < Last.
+
+%% unverified-ack: when a follower has written entries of an earlier term, it acks them to the current leader.
+is_unverified({_, Term, IsSuccess, _, Index, _}, #{log := Log, last_applied := Applied}) ->
+    {_, LastTerm} = ra_log:last_index_term(Log),
+    IsSuccess andalso LastTerm < Term andalso Index > max(Applied, stoat_storm_steps:matched(Term)).
+
+%% outdated-ack: a follower names its last written entry, although one of a later term has replaced that.
+is_outdated({_, _, _, _, Index, Term}, #{log := Log}) ->
+    {Last, LastTerm} = ra_log:last_index_term(Log),
+    ra_log:last_written(Log) =:= {Index, Term} andalso Term =/= LastTerm andalso
+        (Index >= Last orelse not is_in_log(Index, Term, Log)).
+
+%% A snapshot may have replaced the entry.
+is_in_log(Index, Term, Log) -> lists:member(element(1, ra_log:fetch_term(Index, Log)), [Term, undefined]).
 
 %% two-leaders: a leader that hands over takes a later term from a pre-vote.
 -spec avoids_message(atom(), term(), map()) -> boolean().

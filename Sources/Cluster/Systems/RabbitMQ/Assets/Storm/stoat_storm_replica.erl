@@ -52,7 +52,7 @@ handle_effect(Original, Role, Effect, Type, Data, Actions) ->
         {_, {start_snapshot_retry_timer, Peer, _}} ->
             Original(Role, {start_snapshot_retry_timer, Peer, ?SNAPSHOT_RETRY}, Type, Data, Actions);
         _ ->
-            case stoat_storm_bugs:avoids_effect(Effect, server(Data)) of
+            case stoat_storm_bugs:avoids_effect(Effect, Type, server(Data)) of
                 true -> {Data, Actions};
                 false ->
                     stoat_storm_steps:effect(Effect),

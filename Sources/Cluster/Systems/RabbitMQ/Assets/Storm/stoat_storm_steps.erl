@@ -2,7 +2,8 @@
 %% Translates each step of a replica for stoat_raft_rules, and writes `step` lines to the trace, in the
 %% format of docs/reference/traces.md. Ordinary replication is too frequent for that: its last steps are
 %% kept in memory, and written when a replica of the queue breaks a rule or crashes.
--export([init/0, resume/2, effect/1, step/5, fault/4, exit/1, has_partial_snapshot/0, write_recent/1, host/1]).
+-export([init/0, resume/2, effect/1, step/5, fault/4, exit/1, write_recent/1, host/1]).
+-export([has_partial_snapshot/0, matched/1]).
 -compile({no_auto_import, [exit/1]}).
 
 %% For each replica.
@@ -69,6 +70,10 @@ exit(Reason) ->
 %% Whether the replica has received a part of a snapshot since its last one.
 -spec has_partial_snapshot() -> boolean().
 has_partial_snapshot() -> (get(?MODULE))#steps.has_partial_snapshot.
+
+%% How far the replica has compared its log with that of this term's leader, before the current step.
+-spec matched(non_neg_integer()) -> non_neg_integer().
+matched(Term) -> stoat_raft_rules:matched(Term, (get(?MODULE))#steps.memory).
 
 -spec write_recent(atom()) -> term().
 write_recent(Name) ->
