@@ -147,6 +147,7 @@ bench: test-build
 	$(STOAT) bench check
 	$(STOAT) bench check --crashed 20 --operations 1000000
 	scripts/bench/check --operations 1000000
+	scripts/bench/traces
 	scripts/bench/extension
 	scripts/bench/assess
 	scripts/bench/proxy
@@ -154,6 +155,7 @@ bench: test-build
 	$(STOAT) bench client
 	$(STOAT) bench nightly
 	scripts/bench/ssh
+	scripts/bench/storm
 
 format: bootstrap
 	swift format format --in-place --parallel --recursive $(SWIFT_CODE)

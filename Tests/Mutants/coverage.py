@@ -2,7 +2,7 @@
 """Counts the lines of RabbitMQ's quorum queue code that the default night reaches.
 
 It runs the night's cells with quorum queues on a copy of RabbitMQ 4.2.5 that has line counters. The lines in
-unreachable_lines.toml are not counted.
+unreachable_lines.toml are not counted. With --storm, it counts the lines of ra_server that the cell `storm` reaches.
 Exit codes: 0 if enough lines were reached, otherwise 1.
 """
 
@@ -32,14 +32,16 @@ Line = tuple[str, int]
 class Code:
     """The executable lines of a copy that it rebuilds with counters."""
 
-    def __init__(self, broker: BrokerCopy) -> None:
-        rows = map(str.split, broker.rebuild("count_lines.erl", HERE / "reached_lines.erl", *MODULES).splitlines())
+    def __init__(self, broker: BrokerCopy, modules: list[str]) -> None:
+        self.modules = modules
+        rows = map(str.split, broker.rebuild("count_lines.erl", HERE / "reached_lines.erl", *modules).splitlines())
         self.functions = {(module, int(number)): function for module, number, function in rows}
         self.exclusions: dict[str, set[Line]] = {}
         for exclusion in tomllib.loads((HERE / "unreachable_lines.toml").read_text())["exclusion"]:
             reason = exclusion.pop("reason")
-            found = (self._lines(module, entry) for module, entries in exclusion.items() for entry in entries)
-            self.exclusions[reason] = set(itertools.chain(*found))
+            found = [self._lines(module, entry) for module in modules for entry in exclusion.get(module, [])]
+            if found:
+                self.exclusions[reason] = set(itertools.chain(*found))
         self.reachable = set(self.functions).difference(*self.exclusions.values())
 
     def _lines(self, module: str, entry: str) -> list[Line]:
@@ -73,10 +75,10 @@ def share(reached: set[Line], among: Iterable[Line]) -> str:
 
 def run_cells(options: argparse.Namespace, broker: BrokerCopy, code: Code, runs: Path) -> set[Line]:
     """Returns the reached lines. Those of each finished cell are stored, and it does not run again."""
-    night = Night(options.stoat, broker.home, options.seed)
-    directory = night.workspace(runs, "coverage")
+    night = Night(options.stoat, broker.home, options.seed, options.storm)
+    directory = night.workspace(runs, "coverage", code.modules)
     reached: set[Line] = set()
-    for cell in night.select(options.cell):
+    for cell in night.select(["storm"] if options.storm else options.cell):
         stored, live = directory / f"{cell.name}-lines", broker.files / "reached"
         how = "stored"
         if not stored.exists():
@@ -109,7 +111,7 @@ def report(options: argparse.Namespace, code: Code, reached: set[Line]) -> None:
     if options.missing and (surprising := (reached & set(code.functions)) - code.reachable):
         print("excluded, but reached:")
         code.print_by_function(surprising, options.sources)
-    for module in MODULES:
+    for module in code.modules:
         print(f"{module}: {share(reached, (line for line in code.reachable if line[0] == module))}")
     print(f"without exclusions: {share(reached, code.functions)}")
 
@@ -118,7 +120,9 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("stoat", type=os.path.abspath)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--cell", nargs="+", default=[], help="only these cells, as in: generated 'failovers*'")
+    cells = parser.add_mutually_exclusive_group()
+    cells.add_argument("--cell", nargs="+", default=[], help="only these cells, as in: generated 'failovers*'")
+    cells.add_argument("--storm", action="store_true", help="count the lines of ra_server in the cell storm")
     parser.add_argument("--runs", type=Path, help="keep the runs in this directory, and resume from it")
     parser.add_argument("--missing", action="store_true", help="list the lines that were not reached, by function")
     parser.add_argument("--sources", type=Path, help="a directory with the modules' sources, to quote those lines")
@@ -128,7 +132,7 @@ def main() -> int:
         sys.stdout.reconfigure(line_buffering=True)
     with tempfile.TemporaryDirectory(prefix="coverage-") as scratch:
         broker = BrokerCopy(VERSION, Path(scratch))
-        code = Code(broker)
+        code = Code(broker, ["ra_server"] if options.storm else MODULES)
         reached = run_cells(options, broker, code, options.runs or Path(scratch, "runs"))
     report(options, code, reached)
     is_enough = len(reached & code.reachable) * 100 >= options.percent * len(code.reachable)

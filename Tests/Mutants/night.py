@@ -35,10 +35,12 @@ class CellRun:
 class Night:
     """Each run is a shard of the night with a single cell. So it is judged as in a night, and boots fresh nodes."""
 
-    def __init__(self, stoat: str, home: Path, seed: int) -> None:
+    def __init__(self, stoat: str, home: Path, seed: int, has_storm: bool = False) -> None:
         self.stoat = stoat
         self.seed = seed
         template = subprocess.check_output([stoat, "nightly", "--init"], text=True)
+        if has_storm:
+            template = template.replace("# - {scenario: storm}", "- {scenario: storm}")
         self.file = home.parent / "nightly.yaml"
         self.file.write_text(overridden(template, seed, {"rabbitmq-home": str(home), "queue-types": "quorum"}))
         listing = subprocess.run(
