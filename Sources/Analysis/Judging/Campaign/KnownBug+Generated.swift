@@ -220,6 +220,12 @@ extension KnownBug {
       links: [], versions: "seen on 4.3.6", isCauseConfirmed: false,
       cause: "Inferred from logs: a channel publishes to the queue after its notice of the end.",
       symptoms: [.confirmProtocol], conditions: [.redeclares], signs: [.unansweredDuringDelete]),
+    KnownBug(
+      scenario: "use-during-delete",
+      title: "A consumer that subscribes while its quorum queue is deleted is never cancelled",
+      links: [], versions: "seen on 4.2.5 and 4.3.6", isCauseConfirmed: false,
+      cause: "The leader still takes clients after its notice of the end, until all members stop.",
+      symptoms: [.progress], conditions: [.redeclares], signs: [.stalledSinceDelete]),
     duringDelete("publishes to", at: "rabbit_channel:deliver_to_queues", "{shutdown,delete}"),
     duringDelete("consumes from", at: "rabbit_quorum_queue:consume", "{badmatch,{error,"),
     KnownBug(

@@ -107,6 +107,8 @@ package struct KnownBug: Hashable, Sendable {
     case errorsDuringDelete
     /// Each publish that got no answer was written during a delete.
     case unansweredDuringDelete
+    /// Each stalled client began to publish in vain, or last subscribed, during a delete.
+    case stalledSinceDelete
     /// The queue failed only from the maintenance of its leader's node until that node's next boot.
     case downSinceMaintenance
     /// Each message that was repeated, late or left unacked met a resubscription.
@@ -243,7 +245,9 @@ package struct KnownBug: Hashable, Sendable {
       .linearizableFIFO, .linearizableBag, .exactlyOnceEffect, .deadLetters,
     ]
     if symptoms.contains(.stateMachineSafety) {
-      return ofLoss + [.noResurrection, .exclusiveHold, .channelOrder, .prefetch]
+      return ofLoss + [.noResurrection, .exclusiveHold, .channelOrder, .prefetch] + [
+        .queueLimits, .deadLetterOrder, .priorityOrder, .finalRemoval,
+      ]
     }
     if symptoms == [.routing] { return [.atLeastOnce] }
     return symptoms.contains(.atLeastOnce) ? ofLoss : []

@@ -210,6 +210,12 @@ extension BugEvidence {
     return (queue.finding(.confirmProtocol)?.witnesses ?? []).allSatisfy(deletes.explain(skipped:))
   }
 
+  func stallsOnlySinceDeletes(_ queue: QueueResult) -> Bool {
+    let deletes = deleteErrors(of: [queue.description.id])
+    let stalls = queue.finding(.progress)?.witnesses ?? []
+    return !stalls.isEmpty && stalls.allSatisfy { deletes.explain(stall: $0, in: events) }
+  }
+
   func isDownSinceMaintenance(_ queue: QueueResult) -> Bool {
     let won = "queue '\(queue.description.name)' in vhost"
     let failures = queue.deciding.filter { $0 != .cleanLogs && queue.violates($0) }

@@ -248,6 +248,7 @@ final class BugEvidence {
     case .staleSettlements: return hasStaleSettlements(queue)
     case .resubscribedDuringFailure: return hasResentSettlements(queue)
     case .unansweredDuringDelete: return skipsOnlyDuringDeletes(queue)
+    case .stalledSinceDelete: return stallsOnlySinceDeletes(queue)
     case .missedStatus: return hasMissedStatus(queue)
     case .skippedBacklog: return hasSkippedBacklog(queue)
     case .subscribedBeforeKill: return hasRecentSubscriptions(queue)

@@ -41,6 +41,16 @@ struct DeleteErrors {
     skipped.text.contains("never acked or nacked") && isDuringDelete(skipped.from)
   }
 
+  /// Whether a publisher's stall began during a delete, or a starved consumer last subscribed then.
+  func explain(stall: Witness, in events: [TimedEvent]) -> Bool {
+    if stall.symptom == .noConfirms { return isDuringDelete(stall.from) }
+    let subscription = events.last { timed in
+      guard case .invoked(let call) = timed.event, case .consume = call.action else { return false }
+      return call.client == stall.client && timed.at <= stall.to
+    }
+    return subscription.map { isDuringDelete($0.at) } == true
+  }
+
   private func isDuringDelete(_ instant: Instant) -> Bool {
     periods.contains { $0.contains(instant) }
   }

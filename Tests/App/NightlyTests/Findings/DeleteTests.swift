@@ -43,6 +43,26 @@ import Testing
     #expect(deletes.explain(skipped: witness(text, at: second)) == isExplained)
   }
 
+  /// The stall is that of client 0. Client 1 always subscribes during the delete.
+  @Test(
+    arguments: [
+      (.noConfirms, 12, [], true), (.noConfirms, 20, [12], false), (.noDeliveries, 20, [12], true),
+      (.noDeliveries, 20, [5], false), (.noDeliveries, 20, [12, 19], false),
+    ] as [(LivenessSymptom, Int, [Int], Bool)])
+  func onlyAClientThatCameDuringADeleteMayStall(
+    symptom: LivenessSymptom, second: Int, subscriptions: [Int], isExplained: Bool
+  ) {
+    var stall = witness("", at: second)
+    (stall.symptom, stall.client) = (symptom, ClientID(0))
+    let events = (subscriptions.map { ($0, ClientID(0)) } + [(12, ClientID(1))]).map { at, client in
+      let call = Invocation(
+        operation: OperationID(0), client: client, queue: QueueID(0), action: .consume(prefetch: 1))
+      return TimedEvent(at: time(at), .invoked(call))
+    }
+    let deletes = DeleteErrors(periods: [time(10)...time(17)], log: [])
+    #expect(deletes.explain(stall: stall, in: events) == isExplained)
+  }
+
   @Test func aDeleteThatFailsIsRepeatedBeforeTheDeclare() throws {
     let workload = "workload: {name: combined, set: {redeclares: 8s}}\ntail: 20s\n"
     let calm = try EditedRun(.quorum, workload + "steps: []")
