@@ -43,6 +43,8 @@ package struct EventualDrain: RecordChecker {
       } else {
         doubt = last.event.displayDetail
       }
+    case let last? where mayBeDeleted(place, at: last):
+      doubt = "no node knows the queue; a delete that got no answer may have removed it late"
     case let last? where wasShrinking(place, at: last.at):
       doubt =
         "the backlog was still shrinking when the drain ended after "
@@ -102,6 +104,12 @@ package struct EventualDrain: RecordChecker {
       counts.isWell == false || counts.hasMessages || counts.looks == 0
     else { return nil }
     return "the recorded counts do not confirm that the queue was empty"
+  }
+
+  /// An indeterminate delete can take effect after the queue has been declared again.
+  private func mayBeDeleted(_ place: Int, at attempt: QueueRecord.DrainAttempt) -> Bool {
+    attempt.event.emptiness?.strangers.count == record.header.nodes.count
+      && record.queues[place].operations.contains { $0.action == .delete && $0.stage == .info }
   }
 
   private func wasShrinking(_ place: Int, at end: Instant) -> Bool {

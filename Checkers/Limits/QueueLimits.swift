@@ -102,8 +102,8 @@ package struct QueueLimits: RecordChecker {
   }
 
   /// A queue that rejects publishes may take those in flight, but none once it has been over its
-  /// limit for a while. A new channel of the embedded broker learns that only from the queue's
-  /// answer to a publish.
+  /// limit for a while. That news may take as long to reach a channel as a confirm does. A new
+  /// channel of the embedded broker learns it only from the queue's answer to a publish.
   private mutating func checkConfirms() {
     guard policy.rejectsPublishes, let limit = policy.maxLength.map({ $0 * periods.factor }) else {
       return
@@ -119,7 +119,7 @@ package struct QueueLimits: RecordChecker {
     for message in publishes where message.isConfirmed && message.flags.contains(.numbered) {
       let (from, to) = (message.invokedAt, message.confirmedAt)
       if queue.release == nil, from <= firstAnswers[message.session] ?? .max { continue }
-      let ready = waits.count { $0.lowerBound < from && to < $0.upperBound }
+      let ready = waits.count { $0.lowerBound + (to - from) < from && to < $0.upperBound }
       guard ready > limit, periods.apply(from: from - Self.unblocking, to: to) else { continue }
       add(
         message, at: to,

@@ -155,6 +155,40 @@ import Workloads
     #expect(try run.violations() == (isViolated ? [.queueLimits] : []))
   }
 
+  /// The queue has been over its limit for 2 s when the last message is published.
+  @Test(arguments: [(10, true), (500, true), (1_500, false)])
+  func aSlowQueueMayBeAsSlowToReject(confirmMilliseconds: Int, isViolated: Bool) throws {
+    var run = BehaviourStory([.init("reject-publish", 3)])
+    let earlier = (0..<4).map { _ in run.publish() }
+    run.story.wait(.seconds(2))
+    let last = run.story.begin(1, session: 1)
+    run.story.wait(.milliseconds(confirmMilliseconds))
+    run.story.end(last)
+    for message in earlier + [last] {
+      run.story.get(message)
+      run.story.settle(message)
+    }
+    #expect(try run.violations().contains(.queueLimits) == isViolated)
+  }
+
+  @Test(arguments: [ChurnOperation.Stage.info, .ok], [3, 2])
+  func onlyAnUnansweredDeleteMayRemoveAQueueLate(outcome: ChurnOperation.Stage, strangers: Int)
+    throws
+  {
+    var run = BehaviourStory([.init("redeclares", time: .seconds(8))])
+    run.operate(.delete, outcome: outcome)
+    run.operate(.declare)
+    run.story.consume(2, prefetch: 1)
+    run.process(run.publish())
+    let evidence = EmptinessEvidence(
+      looks: 0, isOpen: false, isWell: true, strangers: Array(run.plan.nodes.prefix(strangers)))
+    run.story.add(
+      .broker(BrokerEvent(kind: .undrained, queue: QueueID(0), evidence: .emptiness(evidence))))
+    let queues = try HistoryJudge.judge(run.story.history, plan: run.plan).run.queues
+    let isViolated = queues[0].finding(.eventualDrain)?.judgement == .violated
+    #expect(isViolated == (outcome == .ok || strangers < 3))
+  }
+
   /// A new channel of the embedded broker learns the queue's state from its first routed publish.
   @Test(arguments: [1, 2]) func aReturnExcusesOnlyTheNextConfirmOfANewChannel(confirms: Int) throws
   {

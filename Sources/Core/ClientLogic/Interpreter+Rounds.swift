@@ -23,7 +23,7 @@ struct RoundState: Sendable {
   var returned: Set<MessageID> = []
   /// Whether the written publishes await the answer to a close.
   var awaitsCloseAnswer = false
-  /// How many waits for confirms in a row have ended without them.
+  /// How many waits have ended in vain since the last confirm.
   var vainWaits = 0
   private var number: UInt64 = 0
 
@@ -62,8 +62,9 @@ extension Interpreter {
       clients[index].rounds?.stage = .awaitingConfirms(until: patience ? now + wait : now)
     case .awaitingConfirms(let until):
       if clients[index].outstanding > 0, now < until { return until }
-      let vainWaits = clients[index].outstanding > 0 ? state.vainWaits + 1 : 0
-      if state.round.awaitsConfirms { clients[index].rounds?.vainWaits = vainWaits }
+      if state.round.awaitsConfirms, clients[index].outstanding > 0 {
+        clients[index].rounds?.vainWaits += 1
+      }
       endRound(state.round.ending, of: index, at: now, into: &actions)
     case .closing(let until):
       if now < until || state.awaitsCloseAnswer { return max(until, now + Self.roundPatience) }
@@ -121,7 +122,9 @@ extension Interpreter {
     case .completed(let operation, .accepted) where state.messages[operation] != nil:
       clients[index].rounds?.written.append(operation)
       return true
-    case .completed(let operation, _): clients[index].rounds?.messages[operation] = nil
+    case .completed(let operation, let outcome):
+      clients[index].rounds?.messages[operation] = nil
+      if outcome == .confirmed { clients[index].rounds?.vainWaits = 0 }
     case .returned(_, let message) where state.mode == .transactional:
       clients[index].rounds?.returned.insert(message)
       return true

@@ -104,8 +104,8 @@ import Testing
           SessionOpening(session: SessionID(2), client: ClientID(1), node: NodeID(1)))))
   }
 
-  @Test(arguments: [false, true])
-  func aShortLivedPublisherWaitsLongerAfterEachWaitInVain(isConfirmed: Bool) throws {
+  /// It publishes one message in each round, and waits for the confirm.
+  private func benchWithShortLivedPublisher() throws -> Bench {
     let rounds = try #require(
       (UInt64(0)...).lazy.map { PublishRounds(seed: $0, maxMessages: 1, endings: [.closeChannel]) }
         .first { plan in (0..<5).allSatisfy { plan.round($0).awaitsConfirms } })
@@ -116,6 +116,12 @@ import Testing
     var bench = Bench()
     bench.interpreter = Interpreter(clients: [publisher], queues: [Self.queue])
     bench.receive(.phase(.load))
+    return bench
+  }
+
+  @Test(arguments: [false, true])
+  func aShortLivedPublisherWaitsLongerAfterEachWaitInVain(isConfirmed: Bool) throws {
+    var bench = try benchWithShortLivedPublisher()
     var (now, waits) = (Int64(0), [Int64]())
     for round in UInt32(0)..<5 {
       let start = now
@@ -131,6 +137,25 @@ import Testing
       }
     }
     #expect(waits == (isConfirmed ? [0, 0, 0, 0, 0] : [1_000, 2_000, 4_000, 8_000, 8_000]))
+  }
+
+  @Test func aRoundWithoutAWrittenPublishKeepsTheLongerWait() throws {
+    var bench = try benchWithShortLivedPublisher()
+    var (now, waits) = (Int64(0), [Int64]())
+    for round in UInt32(0)..<3 {
+      let start = now
+      bench.session(0, .opened(incarnation: round), at: now)
+      if round == 1 { bench.session(0, .completed(OperationID(1), .failed(.notWritten)), at: now) }
+      while bench.commands.last?.1 != .closeChannel, now < start + 20_000 {
+        now += 500
+        bench.receive(.tick, at: now)
+      }
+      waits.append(now - start)
+      if round != 1 {
+        bench.session(0, .completed(OperationID(round), .indefinite(.connectionLost, "")), at: now)
+      }
+    }
+    #expect(waits == [1_000, 0, 2_000])
   }
 
   @Test func aConsumerThatTimedOutLeavesItsChannel() {
