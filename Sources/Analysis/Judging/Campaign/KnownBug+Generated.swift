@@ -226,6 +226,12 @@ extension KnownBug {
       links: [], versions: "seen on 4.2.5 and 4.3.6", isCauseConfirmed: false,
       cause: "The leader still takes clients after its notice of the end, until all members stop.",
       symptoms: [.progress], conditions: [.redeclares], signs: [.stalledSinceDelete]),
+    KnownBug(
+      scenario: "delivery-after-close",
+      title: "A delivery follows the close of a channel whose cancelled consumer timed out",
+      links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: false,
+      cause: "The closing channel still passes on the released message.",
+      symptoms: [.deliveryProtocol], signs: [.deliveryAfterClose]),
     duringDelete("publishes to", at: "rabbit_channel:deliver_to_queues", "{shutdown,delete}"),
     duringDelete("consumes from", at: "rabbit_quorum_queue:consume", "{badmatch,{error,"),
     KnownBug(

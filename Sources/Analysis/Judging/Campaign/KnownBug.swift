@@ -120,6 +120,8 @@ package struct KnownBug: Hashable, Sendable {
     case blockedSinceRemoval
     /// Each delivery to an unknown consumer directly followed a cancel that a failure had delayed.
     case cancelDuringFailure
+    /// Each one directly followed a channel's close for the timeout of a cancelled consumer.
+    case deliveryAfterClose
     /// Each protocol error is a second answer to a consume or a cancel that met a stopping member.
     case retriedConsumes
     /// Each wrong message was held by a channel when that settled a delivery of a deleted queue.

@@ -30,6 +30,10 @@ extension BugEvidence {
     .explain(queue.finding(.deliveryProtocol)?.witnesses ?? [])
   }
 
+  func hasDeliveriesAfterClose(_ queue: QueueResult) -> Bool {
+    TimeoutCloses(in: events).explain(queue.finding(.deliveryProtocol)?.witnesses ?? [])
+  }
+
   func hasRetriedConsumes(_ queue: QueueResult) -> Bool {
     let id = queue.description.id
     let (moves, deletes) = (

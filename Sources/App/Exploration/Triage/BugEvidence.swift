@@ -244,6 +244,7 @@ final class BugEvidence {
     case .resubscribedWithDeliveries: return failsOnlyAtResubscriptions(queue)
     case .blockedSinceRemoval: return isBlockedSinceRemoval(queue)
     case .cancelDuringFailure: return hasInterruptedCancels(queue)
+    case .deliveryAfterClose: return hasDeliveriesAfterClose(queue)
     case .retriedConsumes: return hasRetriedConsumes(queue)
     case .staleSettlements: return hasStaleSettlements(queue)
     case .resubscribedDuringFailure: return hasResentSettlements(queue)

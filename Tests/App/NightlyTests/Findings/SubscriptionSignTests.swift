@@ -96,6 +96,21 @@ import Testing
     #expect(found.messages.map(\.sequence) == affected)
   }
 
+  /// A channel is closed at 5 s.
+  @Test(arguments: [
+    ("-1 ms", 5, "which nobody asked for", true), ("3000 ms", 5, "which nobody asked for", false),
+    ("-1 ms", 6, "which nobody asked for", false), ("-1 ms", 5, "a bad frame", false),
+  ])
+  func onlyADeliveryAtTheCloseForACancelledConsumerIsKnown(
+    timeout: String, second: Int, text: String, isExplained: Bool
+  ) {
+    let close = Event.sessionLost(
+      SessionID(0), reason: SessionLoss("Timeout value used: \(timeout)."))
+    let closes = TimeoutCloses(in: [TimedEvent(at: .zero + .seconds(5), close)])
+    let at = Instant.zero + .seconds(second)
+    #expect(closes.explain([Witness(from: at, to: at, text: "\(text)")]) == isExplained)
+  }
+
   enum Reaction: CaseIterable {
     case none, resubscribes, closesLater
     case hadCancelled, closes, consumes, recordsCancel
