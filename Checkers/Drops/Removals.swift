@@ -142,6 +142,11 @@ struct Removals {
     return target.flatMap(record.criteria.allowance)?.policy.hasLengthLimit == true
   }
 
+  /// By when a dead letter that never reached its target was gone from the queue.
+  func departure(ofDeadLetterSince start: Int64) -> Int64 {
+    all.first { $0.from > start && ($0.exemption != .purged || purgesDeadLetters) }?.until ?? .max
+  }
+
   private func support(for passage: Passage, before removal: Removal) -> Support {
     var placedAt = passage.endedAt ?? .max
     let copy = passage.copies[0]

@@ -33,6 +33,9 @@ struct Occupancy {
     if let dropped = queue.dropTime(of: number), !message.flags.contains(.nacked) {
       return max(dropped, last?.receivedAt ?? .min)
     }
+    if let last, last.end == .discarded, removals.keepsDeadLetters {
+      return removals.departure(ofDeadLetterSince: last.endedAt)
+    }
     if let last, last.isAcked { return last.receivedAt }
     var leftAt = Int64.max
     if last == nil {

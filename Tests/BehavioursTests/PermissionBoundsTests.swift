@@ -171,6 +171,27 @@ import Workloads
     #expect(try run.violations().contains(.queueLimits) == isViolated)
   }
 
+  /// The dead letters have not reached their queue, and a purge may have removed them.
+  @Test(
+    arguments: [(.discard, false, false), (.discard, true, true), (.ack, false, true)]
+      as [(SettlementKind, Bool, Bool)])
+  func waitingDeadLettersFillTheirSource(kind: SettlementKind, isPurged: Bool, isViolated: Bool)
+    throws
+  {
+    var run = BehaviourStory(
+      [
+        .init("max-length", 3), .init("full-dead-letter-queue", 1),
+        .init("purges", time: .seconds(8)),
+      ],
+      version: "4.3.6")
+    run.story.consume(2, prefetch: 1)
+    for _ in 0..<4 { run.process(run.publish(), as: kind) }
+    if isPurged { run.operate(.purge, removed: 4) }
+    run.story.wait(.seconds(5))
+    run.publish(isAccepted: false)
+    #expect(try run.violations().contains(.queueLimits) == isViolated)
+  }
+
   @Test(arguments: [ChurnOperation.Stage.info, .ok], [3, 2])
   func onlyAnUnansweredDeleteMayRemoveAQueueLate(outcome: ChurnOperation.Stage, strangers: Int)
     throws
