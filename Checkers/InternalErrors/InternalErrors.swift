@@ -36,12 +36,13 @@ package struct InternalErrors: RecordChecker {
     }
     let reach = FailureReach(record.faults)
     let failures = failures(in: record)
+    let reaches = failures.isEmpty ? [] : record.header.queues.map { reach.narrowed(to: $0.id) }
     let waits = failures.isEmpty ? [:] : unansweredRequests(in: record)
     let excused = failures.filter { failure in
       // A request that a fault left unanswered can end in an error long after that fault.
       let publish = record.sessions[Int(failure.session)].confirms.unanswered.first?.writtenAt
       let since = min(waits[failure.session] ?? .max, publish ?? .max).instant
-      return reach.mayFailRequest(
+      return reaches[failure.place].mayFailRequest(
         to: record.header.queues[failure.place], from: failure.node,
         in: min(since, failure.at)...failure.at)
     }

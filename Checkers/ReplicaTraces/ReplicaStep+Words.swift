@@ -37,8 +37,7 @@ extension ReplicaStep.Message {
       .preVoteRequest, .preVote, .noPreVote:
       true
     case .written, .timeout, .suspicion, .transfer, .unsuspend, .nodeup, .restart, .killed,
-      .crashed,
-      .fault, .other:
+      .crashed, .flushed, .fault, .other:
       false
     }
   }
@@ -60,6 +59,7 @@ extension ReplicaStep.Message {
     case .preVote: "a pre-vote in term \(term)"
     case .noPreVote: "a refused pre-vote in term \(term)"
     case .written: "wrote entries"
+    case .flushed: "learned that its segments end at \(position)"
     case .timeout: "timed out"
     case .suspicion: "suspected \(other)"
     case .transfer: "was asked to hand over to \(other)"
@@ -75,7 +75,7 @@ extension ReplicaStep.Message {
 
   /// For example `cut (n1, n2) for 300 ms`.
   private var faultWords: String {
-    let name = details.first.flatMap { StormFault.Kind(atom: $0)?.name } ?? "unknown"
+    let name = fault?.name ?? "unknown"
     let time = number(at: 1).flatMap { $0 > 0 ? " for \($0) ms" : nil } ?? ""
     return "\(name) (\(details.dropFirst(2).joined(separator: ", ")))\(time)"
   }

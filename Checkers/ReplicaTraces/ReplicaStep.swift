@@ -16,7 +16,7 @@ package struct ReplicaStep: Hashable, Sendable {
       case preVote = "pre_vote"
       case noPreVote = "no_pre_vote"
       case written, timeout, suspicion, transfer, unsuspend, nodeup, restart, killed, crashed
-      case fault, other
+      case flushed, fault, other
     }
 
     package let kind: Kind
@@ -27,6 +27,11 @@ package struct ReplicaStep: Hashable, Sendable {
 
     package func number(at place: Int) -> Int? {
       place < details.count ? Int(details[place]) : nil
+    }
+
+    /// The fault that it began.
+    var fault: StormFault.Kind? {
+      kind == .fault ? details.first.flatMap(StormFault.Kind.init(atom:)) : nil
     }
 
     fileprivate init(_ field: ArraySlice<UInt8>) {

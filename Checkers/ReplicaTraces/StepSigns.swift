@@ -13,17 +13,27 @@ package struct StepSigns {
     self.origin = origin
   }
 
-  /// The rules that only a known bug has broken.
-  package var known: Set<RaftFailure> {
+  /// The rules that only known bugs have broken. `withOutdatedAck` says whether the version has
+  /// that bug.
+  package func known(withOutdatedAck: Bool) -> Set<RaftFailure> {
     let signs: [(RaftFailure, (ReplicaStep) -> Bool)] = [
       (.unwrittenAck, Self.acksRepeatedEntries), (.unelectedLeader, leadsTermOfPreVote),
-      (.unverifiedAck, Self.acksAfterWrite), (.falseAck, Self.acksReplacedEntry),
+      (.unverifiedAck, Self.acksAfterWrite),
+      (.falseAck, { acksFlushedEntry($0) || withOutdatedAck && Self.acksReplacedEntry($0) }),
     ]
     return Set(
       signs.filter { rule, isKnown in
         let breaches = steps.filter { $0.broken.contains(rule) }
         return !breaches.isEmpty && breaches.allSatisfy(isKnown)
       }.map(\.0))
+  }
+
+  package var hasFlushedAck: Bool {
+    steps.contains { $0.broken.contains(.falseAck) && acksFlushedEntry($0) }
+  }
+
+  package func hasWriterRestart(on node: NodeID) -> Bool {
+    steps.contains { $0.node == node && $0.received.fault == .restartWriter }
   }
 
   /// Whether a replica was killed after a part of a snapshot, and has not run since.
@@ -74,6 +84,18 @@ package struct StepSigns {
   private static func acksReplacedEntry(_ step: ReplicaStep) -> Bool {
     step.sent.contains {
       [.ack, .reject].contains($0.kind) && $0.number(at: 2).map { $0 < step.lastTerm } == true
+    }
+  }
+
+  /// `flushed-ack`: the follower named the entry with which its last flush to segments had ended.
+  private func acksFlushedEntry(_ step: ReplicaStep) -> Bool {
+    let flush = steps.last {
+      $0.node == step.node && $0.unixMicroseconds <= step.unixMicroseconds
+        && $0.received.kind == .flushed
+    }
+    return step.sent.contains { reply in
+      [.ack, .reject].contains(reply.kind)
+        && flush?.received.details.dropFirst() == reply.details.dropFirst()
     }
   }
 

@@ -22,6 +22,8 @@ package struct TraceSigns {
   /// When a replica restarted or installed a snapshot, after which it repeats deliveries.
   package let replays: [(node: NodeID, at: Instant)]
   private let entries: [AppliedEntry]
+  private let events: [RaftEvent]
+  private let origin: Int64
   private let queue: String
   private let locator: LossLocator
   private let divergence: LogComparison.Divergence?
@@ -42,7 +44,8 @@ package struct TraceSigns {
   private init(of queue: String, in applied: AppliedEntries, origin: Int64) {
     self.queue = queue
     steps = StepSigns(applied.steps(of: queue), origin: origin)
-    let events = applied.events(of: queue)
+    self.origin = origin
+    events = applied.events(of: queue)
     let installs = RaftTrace(entries: [], events: events).installs
     replays = (installs + events.filter { $0.kind == .recovered }).map {
       ($0.node, Instant(unixMilliseconds: $0.unixMilliseconds, origin: origin))
@@ -68,6 +71,36 @@ package struct TraceSigns {
     guard let divergence, !divergence.isOfCommands, let cause = byIndex[divergence.index]?.first
     else { return false }
     return cause.nodes(of: "down") != nil || cause.nodes(of: "nodeup") != nil
+  }
+
+  /// The replica that applied the entry at which the replicas diverge, and after a restart applied
+  /// one of an earlier term in its place.
+  package var revertedReplica: NodeID? {
+    guard let divergence, divergence.isOfCommands else { return nil }
+    return byIndex[divergence.index, default: []].grouped(by: \.node).first { own in
+      own.contains { $0.term < own[0].term }
+    }?.first?.node
+  }
+
+  /// Those of these messages that an ack removed, each with every node whose log had an entry of an
+  /// earlier term at the message's index.
+  package func acksAtOverwrittenIndexes(of messages: [MessageID])
+    -> [(message: MessageID, node: NodeID, at: Instant)]
+  {
+    acks(of: messages).flatMap { message, at in
+      guard let enqueue = byMessage[message]?.last(where: { $0.action == .enqueue })
+      else { return [(message: MessageID, node: NodeID, at: Instant)]() }
+      return events.filter { $0.last.index >= enqueue.index && $0.last.term < enqueue.term }
+        .map(\.node).uniqued().map { (message, $0, at) }
+    }
+  }
+
+  /// Those of these messages that the replicas removed as consumed, and when.
+  package func acks(of messages: [MessageID]) -> [(message: MessageID, at: Instant)] {
+    zip(messages, locator.locateWithTimes(messages, in: queue)).compactMap { message, found in
+      guard let time = found?.unixMilliseconds, found?.isConsumed == true else { return nil }
+      return (message, Instant(unixMilliseconds: time, origin: origin))
+    }
   }
 
   package var hasDisconnection: Bool {

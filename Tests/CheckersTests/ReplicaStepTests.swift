@@ -21,11 +21,13 @@ import Testing
   /// The steps are those of n1, 1 ms apart, with spaces for tabs and `-` for an empty field.
   private func traces(_ steps: [String]) -> ReplicaTraces {
     let own = steps.enumerated().map { "step 0 \($0 * 1_000) \($1) ." }
-    return ReplicaTraces(of: Story.header.nodes) { node in
-      let lines = ["queue 0 / quorum"] + (node == NodeID(1) ? own : []) + ["end"]
-      let text = "stoat-trace 4\n" + lines.enumerated().map { "\($0) \($1)\n" }.joined()
-      return Array(text.replacing(" -", with: " ").replacing(" ", with: "\t").utf8)
-    }
+    return ReplicaTraces(of: Story.header.nodes) { Self.file(of: $0 == NodeID(1) ? own : []) }
+  }
+
+  private static func file(of lines: [String]) -> [UInt8] {
+    let numbered = (["queue 0 / quorum"] + lines + ["end"]).enumerated().map { "\($0) \($1)\n" }
+    let text = "stoat-trace 4\n" + numbered.joined()
+    return Array(text.replacing(" -", with: " ").replacing(" ", with: "\t").utf8)
   }
 
   private func finding(_ steps: String...) throws -> Finding {
@@ -50,28 +52,82 @@ import Testing
   }
 
   @Test func onlyAnAckOfRepeatedEntriesIsTheKnownOne() throws {
-    #expect(try signs(Self.repeatedEntries).known == [.unwrittenAck])
-    #expect(try signs(Self.repeatedEntries, Self.newEntries).known.isEmpty)
+    #expect(try signs(Self.repeatedEntries).known(withOutdatedAck: true) == [.unwrittenAck])
+    #expect(try signs(Self.repeatedEntries, Self.newEntries).known(withOutdatedAck: true).isEmpty)
   }
 
   @Test func onlyAnUnverifiedAckAfterAWriteIsTheKnownOne() throws {
     let written = "follower follower 3 9 2 4 written ack,n2,3,9,2 unverified_ack"
     let answer = written.replacing("written", with: "append,n2,3,4,1,0,4")
-    #expect(try signs(written).known == [.unverifiedAck])
-    #expect(try signs(written, answer).known.isEmpty)
+    #expect(try signs(written).known(withOutdatedAck: true) == [.unverifiedAck])
+    #expect(try signs(written, answer).known(withOutdatedAck: true).isEmpty)
   }
 
   @Test func onlyAFalseAckOfAnEarlierTermIsTheKnownOne() throws {
     let replaced = "follower follower 3 6 3 4 append,n2,3,6,3,0,4 ack,n2,3,9,2 false_ack"
     let invented = replaced.replacing("ack,n2,3,9,2", with: "ack,n2,3,9,3")
-    #expect(try signs(replaced).known == [.falseAck])
-    #expect(try signs(replaced, invented).known.isEmpty)
+    #expect(try signs(replaced).known(withOutdatedAck: true) == [.falseAck])
+    #expect(try signs(replaced, invented).known(withOutdatedAck: true).isEmpty)
+  }
+
+  @Test func withoutTheOutdatedAckOnlyTheEndOfAFlushIsAKnownFalseAck() throws {
+    let flush = "await_condition await_condition 3 6 3 4 flushed,,3,9,2 - -"
+    let ack = "follower follower 3 6 3 4 append,n2,3,6,3,0,4 ack,n2,3,9,2 false_ack"
+    let other = ack.replacing("ack,n2,3,9,2", with: "ack,n2,3,8,2")
+    #expect(try signs(flush, ack).known(withOutdatedAck: false) == [.falseAck])
+    #expect(try signs(flush, ack).hasFlushedAck)
+    #expect(try signs(flush, ack, other).known(withOutdatedAck: false).isEmpty)
+    #expect(try signs(ack, flush).known(withOutdatedAck: false).isEmpty)
+    #expect(try !signs(ack, flush).hasFlushedAck)
+  }
+
+  @Test func aWriterRestartCountsOnItsOwnNode() throws {
+    let restart = "follower follower 3 6 3 4 fault,,restart_writer,50,n1 - -"
+    #expect(try signs(restart).hasWriterRestart(on: NodeID(1)))
+    #expect(try !signs(restart).hasWriterRestart(on: NodeID(2)))
+    let crash = restart.replacing("restart_writer", with: "crash")
+    #expect(try !signs(crash).hasWriterRestart(on: NodeID(1)))
+  }
+
+  /// n1 applies index 1 in each of these terms, and n2 in term 3.
+  @Test(arguments: [([3, 2], true), ([2, 3], false), ([2], false), ([3, 3], false)])
+  func aReplicaRevertsOnlyFromTheLaterEntryToTheEarlier(terms: [Int], isReverted: Bool) throws {
+    let traces = ReplicaTraces(of: Story.header.nodes) { node in
+      let entries = (node == NodeID(1) ? terms : [3]).map { "other 0 1 \($0) 0 \($0) 0 - {noop,8}" }
+      return Self.file(of: entries)
+    }
+    let signs = try #require(TraceSigns.all(in: traces, of: ["quorum"])["quorum"])
+    #expect(signs.revertedReplica == (isReverted ? NodeID(1) : nil))
+  }
+
+  /// Message 7 is enqueued at index 2 in term 3. n1's log has ended at this position before.
+  @Test(
+    arguments: [
+      ("2 2", "{settle,1,[0]}", true), ("1 2", "{settle,1,[0]}", false),
+      ("2 3", "{settle,1,[0]}", false), ("2 2", "{purge}", false),
+    ])
+  func anAckIsSuspectOnlyAtAnOverwrittenIndex(end: String, removal: String, isSuspect: Bool) throws
+  {
+    let entries = [
+      "other 0 1 1 0 1 0 - {noop,8}", "enqueue 0 2 3 0 2 0 - 7", "other 0 3 3 0 3 0 - \(removal)",
+      "other 0 4 3 0 4 0 2 {garbage_collection}",
+    ]
+    let traces = ReplicaTraces(of: Story.header.nodes) { node in
+      let role = "raft 0 follower 0 3 - \(node == NodeID(1) ? end : "1 1") 1 1 0 n1,n2,n3 0 ."
+      return Self.file(of: [role] + entries)
+    }
+    let signs = try #require(TraceSigns.all(in: traces, of: ["quorum"])["quorum"])
+    let acks = signs.acksAtOverwrittenIndexes(of: [MessageID(client: ClientID(0), sequence: 7)])
+    #expect(acks.map(\.node) == (isSuspect ? [NodeID(1)] : []))
   }
 
   @Test func onlyATermFromAPreVoteIsTheKnownSecondLeader() throws {
-    #expect(try signs(Self.transfer, Self.preVote, Self.resumption).known == [.unelectedLeader])
+    #expect(
+      try signs(Self.transfer, Self.preVote, Self.resumption).known(withOutdatedAck: true) == [
+        .unelectedLeader
+      ])
     let vote = Self.preVote.replacing("pre_vote_request", with: "vote_request")
-    #expect(try signs(Self.transfer, vote, Self.resumption).known.isEmpty)
+    #expect(try signs(Self.transfer, vote, Self.resumption).known(withOutdatedAck: true).isEmpty)
   }
 
   @Test func aSnapshotCountsAsInterruptedUntilTheReplicaStarts() throws {

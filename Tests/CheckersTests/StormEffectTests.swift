@@ -28,7 +28,9 @@ import Testing
     }
   }
 
-  @Test(arguments: [StormFault.Kind.cut, .crash, .loseWrites, .elect, .transfer, .suspect])
+  @Test(arguments: [
+    StormFault.Kind.cut, .crash, .loseWrites, .restartWriter, .elect, .transfer, .suspect,
+  ])
   func aFailureLastsFiveSecondsLongerInItsOwnQueue(kind: StormFault.Kind) {
     let found = settled(after: kind)
     #expect(found[0] <= .zero)

@@ -6,12 +6,19 @@ package import Operations
 package struct FailureReach {
   private let tracker: FaultEffectTracker
   private let ofMirrored: FaultEffects
-  private let ofOthers: FaultEffects
+  private var ofOthers: FaultEffects
 
   package init(_ tracker: FaultEffectTracker, adding unseen: [Incident] = []) {
     self.tracker = tracker
     ofMirrored = FaultEffects(tracker.effects.incidents + unseen)
     ofOthers = FaultEffects(tracker.effectsOnLinks.incidents + unseen)
+  }
+
+  /// Without what storms did to other queues, which makes many questions about this one faster.
+  package func narrowed(to queue: QueueID) -> FailureReach {
+    var reach = self
+    reach.ofOthers.incidents.removeAll { $0.isOfStorm && $0.queue ?? queue != queue }
+    return reach
   }
 
   package var isPolled: Bool { tracker.isPolled }

@@ -197,6 +197,8 @@ import Testing
     (stall.others, stall.hasErrorWithoutCrash) = ([other], other == "no-internal-errors")
     let match = KnownMatch(stall, version: "4.3.6") {
       ![.fewMembers, .redeclares, .resubscriptions, .fault(.storm)].contains($0)
+    } explains: {
+      !$0.sharesViolations
     }
     #expect(match.isComplete == isComplete)
   }
@@ -214,6 +216,8 @@ import Testing
   @Test func aKnownCrashDoesNotExplainALossBesideIt() {
     let match = KnownMatch(finding("at-least-once", at: "ra_lib:unwrap/1"), version: "4.3.6") {
       ![.transactions, .redeclares, .resubscriptions, .fault(.storm)].contains($0)
+    } explains: {
+      !$0.sharesViolations
     }
     #expect(match.text.hasSuffix("at-least-once has no known match."))
   }

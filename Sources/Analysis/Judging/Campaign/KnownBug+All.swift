@@ -7,6 +7,9 @@ extension KnownBug {
   /// The most harmful first. An entry states only what runs or upstream sources show.
   package static let all = losses + stalls + partitions + crashes + streams + routing
 
+  /// Every bug that triage can match.
+  package static let labelled = all + foundBySearch + foundByBehaviours + foundByStorms
+
   /// The names by which a nightly file accepts them.
   package static var names: [String] { labelled.map(\.scenario).uniqued() }
 

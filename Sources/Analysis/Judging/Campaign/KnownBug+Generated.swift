@@ -167,13 +167,7 @@ extension KnownBug {
         .flaggedRedelivery, .noResurrection, .exclusiveHold, .prefetch, .linearizableFIFO,
         .linearizableBag,
       ], conditions: [.resubscriptions], signs: [.replayedDeliveries]),
-    KnownBug(
-      scenario: "lost-queue-status",
-      title: "A channel that misses a quorum queue's status ignores its limit, or gets only nacks",
-      links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
-      cause: "The queue says once that it is full or has room, in a message that can be lost.",
-      symptoms: [.queueLimits, .progress], conditions: [.nodeFailureOrBusyLink],
-      signs: [.missedStatus]),
+    missedStatus([.queueLimits, .progress]), missedStatus([.queueLimits]),
     KnownBug(
       scenario: "missed-cancel",
       title: "A consumer is never cancelled if its quorum queue is deleted during a failure",
@@ -252,7 +246,7 @@ extension KnownBug {
     KnownBug(
       scenario: "terminating-follower",
       title: "A follower crashes while it waits to terminate after the deletion of its queue",
-      links: [], versions: "seen on 4.2.5", since: [4], isCauseConfirmed: false,
+      links: [], versions: "seen on 4.2.5 and 4.3.6", since: [4], isCauseConfirmed: false,
       cause: "Inferred from logs.", symptoms: [.cleanLogs],
       crashSite: "ra_server_proc:terminating_follower",
       conditions: [.crashReason("no case clause matching {keep_state,")]),
@@ -342,8 +336,15 @@ extension KnownBug {
     }
   }
 
-  /// Every bug that triage can match.
-  package static let labelled = all + foundBySearch + foundByBehaviours + foundByStorms
+  /// Without `progress`, it leaves the queue's stalls to another bug.
+  private static func missedStatus(_ symptoms: [Guarantee]) -> KnownBug {
+    KnownBug(
+      scenario: "lost-queue-status",
+      title: "A channel that misses a quorum queue's status ignores its limit, or gets only nacks",
+      links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
+      cause: "The queue says once that it is full or has room, in a message that can be lost.",
+      symptoms: symptoms, conditions: [.nodeFailureOrBusyLink], signs: [.missedStatus])
+  }
 
   private static func mixedAfterDelete(_ type: QueueKind) -> KnownBug {
     KnownBug(

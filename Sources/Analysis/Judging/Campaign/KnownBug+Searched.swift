@@ -126,7 +126,9 @@ extension KnownBug {
     KnownBug(
       scenario: "ignored-snapshot",
       title: "A replica with uncommitted entries ignores a snapshot, and stalls for two minutes",
-      links: [], versions: "seen on 3.13.7 and 4.2.5", since: [3, 13], isCauseConfirmed: false,
+      links: ["https://github.com/rabbitmq/ra/issues/696"],
+      versions: "seen on 3.13.7 and 4.2.5; the fix is in Ra 3.3.0", since: [3, 13],
+      isCauseConfirmed: false,
       cause: "After a term mismatch, it accepts only a snapshot beyond the end of its own log.",
       symptoms: [.noOrphans, .eventualDrain, .progress, .replicasAgree],
       conditions: [.noCrash], signs: [.state(.pendingSnapshot), .state(.outdatedTail)]),
@@ -141,7 +143,7 @@ extension KnownBug {
       conditions: [.crashReason("{await_condition")]),
   ]
 
-  static let outdatedAck = KnownBug(
+  package static let outdatedAck = KnownBug(
     scenario: "outdated-ack",
     title: "A leader commits alone after a follower's longer log was replaced",
     links: ["https://github.com/rabbitmq/ra/pull/637"],

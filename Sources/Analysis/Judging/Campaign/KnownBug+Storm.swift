@@ -9,7 +9,18 @@ extension KnownBug {
       var bug = bug
       bug.conditions.append(.fault(.storm))
       return bug
-    } + [redirectAfterSnapshot]
+    } + [redirectAfterSnapshot, requeuedBySnapshot, overwrittenDelivery, snapshotOverwrite]
+    + crashesWithoutWriter
+
+  private static let ra = "https://github.com/rabbitmq/ra"
+  private static let ofDivergence: [Guarantee] = [
+    .stateMachineSafety, .atLeastOnce, .replicasAgree, .flaggedRedelivery, .noOrphans,
+    .eventualDrain, .progress, .noResurrection, .channelOrder, .linearizableFIFO, .linearizableBag,
+  ]
+  /// What a replica that stays down can cause.
+  private static let ofLostReplica: [Guarantee] = [
+    .cleanLogs, .replicasAgree, .eventualDrain, .progress, .noOrphans, .noInternalErrors,
+  ]
 
   /// Only a storm records steps.
   private static let withSignsInSteps: [KnownBug] =
@@ -17,7 +28,10 @@ extension KnownBug {
     + forms(of: twoLeaders, breaking: .unelectedLeader)
     + forms(of: unverifiedAck, breaking: .unverifiedAck)
     + forms(of: outdatedAck, breaking: .falseAck)
-    + twoLeaderCrashes + failedTransfers + [snapshotGap, earlyCheckpoint]
+    + forms(of: flushedAck, breaking: .falseAck, with: [.flushedAck])
+    + twoLeaderCrashes + failedTransfers + [
+      snapshotGap, earlyCheckpoint, unwrittenOverwrite, shorterOverwrite,
+    ]
 
   private static let unwrittenAck = KnownBug(
     scenario: StormBug.unwrittenAck.rawValue,
@@ -54,12 +68,13 @@ extension KnownBug {
   private static let failedTransfers = [
     KnownBug(
       scenario: StormBug.suspendedPeer.rawValue,
-      title: "A follower gets no more entries after a failed transfer over a busy link", links: [],
-      versions: "seen on 4.3.6", isCauseConfirmed: false,
+      title: "A follower gets no more entries after a failed transfer over a busy link",
+      links: ["\(ra)/pull/680"], versions: "seen on 4.3.6; the fix is in Ra 3.3.0",
+      isCauseConfirmed: false,
       cause: "A leader that waits for a transfer ignores the end of a peer's suspension.",
       symptoms: [.replicasAgree, .progress, .eventualDrain, .noOrphans], signs: [.suspendedPeer]),
     KnownBug(
-      scenario: "missed-nodeup",
+      scenario: StormBug.missedNodeUp.rawValue,
       title: "A consumer stays suspected if its node reconnects during a failed transfer",
       links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
       cause:
@@ -79,9 +94,7 @@ extension KnownBug {
     title: "A replica never starts again if it is killed while it receives a snapshot", links: [],
     versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: true,
     cause: "The snapshot's live entries are in its log, which then has a gap before them.",
-    symptoms: [
-      .cleanLogs, .replicasAgree, .eventualDrain, .progress, .noOrphans, .noInternalErrors,
-    ],
+    symptoms: ofLostReplica,
     crashSite: "ra_log:init", conditions: [.crashReason("gap_between_snapshot_and_log_range")],
     signs: [.interruptedSnapshot])
 
@@ -90,22 +103,78 @@ extension KnownBug {
     title: "A replica keeps crashing if it loses unwritten entries that its checkpoint covers",
     links: [], versions: "seen on 4.2.5 and 4.3.6", isCauseConfirmed: false,
     cause: "It starts from the checkpoint, and then refuses the entries before it.",
-    symptoms: [
-      .cleanLogs, .replicasAgree, .eventualDrain, .progress, .noOrphans, .noInternalErrors,
-    ],
+    symptoms: ofLostReplica,
     crashSite: "ra_server:handle_follower", conditions: [.crashReason("{assert,")],
     signs: [.checkpointBeyondLog])
 
+  private static let flushedAck = KnownBug(
+    scenario: "flushed-ack",
+    title: "A follower acks entries that it has replaced when they reach its segments", links: [],
+    versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: true,
+    cause: "It takes the end of its segments for its last written entry.",
+    symptoms: [.stateMachineSafety])
+
+  private static let unwrittenOverwrite = KnownBug(
+    scenario: "unwritten-overwrite",
+    title: "Replicas diverge if the log writer crashes while a follower replaces entries",
+    links: [],
+    versions: "seen on 4.2.5 and 4.3.6", since: [4], isCauseConfirmed: true,
+    cause: "It takes the new entries for written, because the writer has seen their indexes.",
+    symptoms: ofDivergence, signs: [.revertedEntry, .disputedMessages])
+
+  private static let shorterOverwrite = KnownBug(
+    scenario: unwrittenOverwrite.scenario,
+    title: "A replica never starts again if its log ends before its log writer's last index",
+    links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: false,
+    cause: "It looks for the term of that entry, which it has removed.", symptoms: ofLostReplica,
+    crashSite: "ra_lib:unwrap")
+
+  private static let crashesWithoutWriter = [
+    ("handle_node_status_change", "{await_condition"), ("handle_receive_snapshot", "wal_down"),
+    ("ra_log:init", "wal_down"),
+  ].map { site, reason in
+    KnownBug(
+      scenario: StormBug.crashWithoutLogWriter.rawValue,
+      title: "A replica crashes while Ra's log writer restarts, and can stay down", links: [],
+      versions: "seen on 4.2.5 and 4.3.6", since: [4], isCauseConfirmed: false,
+      cause: "Two handlers do not expect a failed write, and a start needs the writer.",
+      symptoms: ofLostReplica, crashSite: site, conditions: [.crashReason(reason)])
+  }
+
+  private static let snapshotOverwrite = KnownBug(
+    scenario: "snapshot-overwrite",
+    title: "A leader sends a snapshot twice at once, and the follower crashes", links: [],
+    versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: false,
+    cause: "A late result from its earlier term starts a second sender.", symptoms: [.cleanLogs],
+    crashSite: "ra_log:write_sparse", conditions: [.crashReason("overwriting")])
+
+  private static let requeuedBySnapshot = KnownBug(
+    scenario: "deliveries-from-snapshot",
+    title:
+      "A replica that installs a snapshot requeues what a getter or a cancelled consumer holds",
+    links: [], versions: "seen on 4.3.6", since: [4], isCauseConfirmed: false,
+    cause: "It repeats those deliveries, and the channel returns those of an unknown consumer.",
+    symptoms: [.noResurrection, .exclusiveHold, .linearizableFIFO, .linearizableBag],
+    signs: [.requeuedBySnapshot])
+
+  private static let overwrittenDelivery = KnownBug(
+    scenario: "overwritten-delivery",
+    title: "A consumer gets an overwritten entry in place of a confirmed message",
+    links: ["\(ra)/issues/679"], versions: "seen on 4.3.6; the fix is in Ra 3.3.0", since: [4, 3],
+    isCauseConfirmed: false,
+    cause: "A segment has both entries, and the channel's search can find the old one.",
+    symptoms: [.atLeastOnce, .flaggedRedelivery, .noResurrection, .channelOrder],
+    signs: [.substitutedDeliveries])
+
   /// The broken step alone, and the step with what it can lead to.
-  private static func forms(of bug: KnownBug, breaking rule: RaftFailure) -> [KnownBug] {
+  private static func forms(of bug: KnownBug, breaking rule: RaftFailure, with signs: [Sign] = [])
+    -> [KnownBug]
+  {
     var (alone, harmful) = (bug, bug)
     alone.symptoms = [.stateMachineSafety]
-    alone.signs = [.brokenStep(rule)]
-    harmful.symptoms = [
-      .stateMachineSafety, .atLeastOnce, .replicasAgree, .flaggedRedelivery, .noOrphans,
-      .eventualDrain, .progress,
-    ]
-    harmful.signs = [.harmAfterStep(rule), .disputedMessages]
+    alone.signs = [.brokenStep(rule)] + signs
+    harmful.symptoms = ofDivergence
+    harmful.signs = [.harmAfterStep(rule), .disputedMessages] + signs
     return [alone, harmful]
   }
 }

@@ -71,6 +71,15 @@ package struct KnownBug: Hashable, Sendable {
     /// Each repeated message came after a resubscription, from a replica that had restarted or
     /// installed a snapshot.
     case replayedDeliveries
+    /// Each one was held without a consumer while the local replica did that.
+    case requeuedBySnapshot
+    /// Each lost message was acked on a node that had overwritten its index, and that delivered
+    /// another message twice.
+    case substitutedDeliveries
+    /// A follower acked the entry with which a flush to its segments had ended.
+    case flushedAck
+    /// A replica applied an entry that it had replaced, after it and its log writer had restarted.
+    case revertedEntry
 
     // In the saved states and the logs
 
@@ -160,6 +169,8 @@ package struct KnownBug: Hashable, Sendable {
     case missingReplica = "missing-replica"
     /// The worker that takes the queue's dead letters is not on its leader's node.
     case remoteDeadLetterWorker = "remote-dead-letter-worker"
+    /// The queue has no messages but dead letters, for which its worker awaits confirms.
+    case onlyDeadLetters = "only-dead-letters"
     /// A consumer has the plain status `suspected_down`.
     case suspectedConsumer = "suspected-consumer"
     /// A single active consumer is still being preempted.
@@ -261,6 +272,14 @@ package struct KnownBug: Hashable, Sendable {
     return crashSite != nil || conditions.contains(.fault(.powerLoss)) && queueType == .stream
       || symptoms.contains { [.stateMachineSafety, .replicasAgree, .clusterRecovers].contains($0) }
       || signs.contains(.state(.missingReplica)) || signs.contains(.downSinceMaintenance)
+  }
+
+  /// Whether its sign leaves some violations of a guarantee to other bugs.
+  package var sharesViolations: Bool {
+    let shared: [Sign] = [
+      .replayedDeliveries, .requeuedBySnapshot, .substitutedDeliveries, .resubscribedDuringFailure,
+    ]
+    return signs.contains(where: shared.contains)
   }
 
   /// A broken step explains nothing else, unless the replicas show its harm.

@@ -63,6 +63,17 @@ package struct TrialFinding: Hashable, Sendable {
 
   var isOnlyStall: Bool { Self.symptoms.contains(signature.guarantee) }
 
+  /// Nil if it has no other violations than those of a queue that does not drain.
+  var withoutStalls: TrialFinding? {
+    let stalls = [Guarantee.progress, .eventualDrain, .noOrphans].map(\.rawValue)
+    var rest = self
+    rest.others = ([signature.guarantee] + others).filter { !stalls.contains($0) }
+    if rest.others.isEmpty, crash != nil { rest.others = [Guarantee.cleanLogs.rawValue] }
+    guard !rest.others.isEmpty else { return nil }
+    rest.signature.guarantee = rest.others.removeFirst()
+    return rest
+  }
+
   /// A loss if there is one, because that matters more than its cause; otherwise the signature.
   var symptom: FindingSignature { signatures.first(where: \.isLoss) ?? signature }
 

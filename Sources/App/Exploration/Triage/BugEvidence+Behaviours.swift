@@ -69,25 +69,6 @@ extension BugEvidence {
     return StaleSettlements(of: queue.description.id, in: events, by: cause).explain(queue)
   }
 
-  func hasResentSettlements(_ queue: QueueResult) -> Bool {
-    let resent = ResentSettlements(
-      of: queue.description.id, in: events,
-      under: effects(on: queue.description.id).only(.failures + [.leaderMoved]))
-    return queue.hasViolations(onlyOf: resent.messages)
-  }
-
-  /// A consumer that reuses its tag often meets `resent-settlement` in the same failure.
-  func hasReplayedDeliveries(_ queue: QueueResult, after replays: [(node: NodeID, at: Instant)])
-    -> Bool
-  {
-    let id = queue.description.id
-    let replayed = ReplayedDeliveries(of: id, in: events, replays: replays).messages
-    let resent = ResentSettlements(of: id, in: events, under: effects(on: id).only(.failures))
-    let unflagged = queue.finding(.flaggedRedelivery)?.witnesses.compactMap(\.message) ?? []
-    return !replayed.isEmpty && unflagged.allSatisfy(replayed.contains)
-      && queue.hasViolations(onlyOf: replayed.union(resent.messages))
-  }
-
   /// In these, a channel can miss what a quorum queue sends it.
   private func lossyPeriods(of queue: QueueResult) -> FaultEffects {
     let effects = effects(on: queue.description.id)
@@ -178,7 +159,7 @@ extension BugEvidence {
         LossLocator(traces).locate($0, in: queue.description.name)
       }
     }
-    return commits.explain(traced ?? lost, in: queue.description.id)
+    return commits.explain(traced ?? lost, in: queue.description.id, after: lossyPeriods(of: queue))
   }
 
   func hasMixedSettlements(_ queue: QueueResult) -> Bool {

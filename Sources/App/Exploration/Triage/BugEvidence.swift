@@ -14,6 +14,12 @@ import Workloads
 final class BugEvidence {
   typealias LogLine = (at: Instant, node: NodeID, line: String)
 
+  private struct Question: Hashable {
+    let sign: KnownBug.Sign
+    let queue: QueueID
+    let violated: [Guarantee]
+  }
+
   /// How long after a reset Mnesia may report the partition.
   private static let reportDelay = Duration.seconds(10)
   private static let partition = "running_partitioned_network"
@@ -23,6 +29,8 @@ final class BugEvidence {
   let run: RunResult
   let plan: TestPlan
   let directory: RunDirectory
+  /// Triage asks for one sign many times, and some take a check of the whole history.
+  private var answers: [Question: Bool] = [:]
   lazy var states = StateEvidence(in: directory, of: plan.nodes)
   private lazy var history = try? HistorySigns(in: directory)
   /// For the signs that check a corrected history.
@@ -42,8 +50,7 @@ final class BugEvidence {
   lazy var log: [LogLine] = plan.nodes.flatMap(lines).sorted { $0.at < $1.at }
   /// The run's queues with a witness of every violation; empty if the history cannot be read.
   private lazy var queues: [QueueResult] = {
-    var plan = plan
-    plan.criteria.witnessLimit = .max
+    let plan = plan.withAllWitnesses
     guard let reader = try? HistoryFile.open(directory.history),
       let judged = try? HistoryCheck(path: directory.path, reader: reader, plan: plan).judged()
     else { return [] }
@@ -91,7 +98,11 @@ final class BugEvidence {
       return queues.filter { names.contains($0.description.name) }.contains { queue in
         var part = withTracedLoss(queue)
         part.findings.removeAll { $0.judgement == .violated && !concerns($0.guarantee) }
-        return shows(sign, in: part)
+        let question = Question(
+          sign: sign, queue: part.description.id, violated: part.deciding.filter(part.violates))
+        let answer = answers[question] ?? shows(sign, in: part)
+        answers[question] = answer
+        return answer
       }
     }
   }
@@ -192,7 +203,11 @@ final class BugEvidence {
     case .checkpointBeyondLog: return trace?.steps.hasCheckpointBeyondLog == true
     case .suspendedPeer: return trace.map { hasIgnored(.unsuspend, in: queue, $0.steps) } == true
     case .missedNodeUp: return trace.map { hasIgnored(.nodeup, in: queue, $0.steps) } == true
-    case .replayedDeliveries: return hasReplayedDeliveries(queue, after: trace?.replays ?? [])
+    case .flushedAck: return trace?.steps.hasFlushedAck == true
+    case .revertedEntry: return trace.map { hasRevertedEntry(queue, $0) } == true
+    case .replayedDeliveries, .requeuedBySnapshot, .substitutedDeliveries,
+      .resubscribedDuringFailure:
+      return accountsForMessages(sign, in: queue, trace)
     case .disputedMessages: return trace.map { disputes($0, queue, lost: lost) } == true
     case .ignoredPublishes: return eachStalled { trace?.hasIgnoredPublish(of: $0) == true }
     case .disconnectedConsumer:
@@ -247,7 +262,6 @@ final class BugEvidence {
     case .deliveryAfterClose: return hasDeliveriesAfterClose(queue)
     case .retriedConsumes: return hasRetriedConsumes(queue)
     case .staleSettlements: return hasStaleSettlements(queue)
-    case .resubscribedDuringFailure: return hasResentSettlements(queue)
     case .unansweredDuringDelete: return skipsOnlyDuringDeletes(queue)
     case .stalledSinceDelete: return stallsOnlySinceDeletes(queue)
     case .missedStatus: return hasMissedStatus(queue)
@@ -273,7 +287,8 @@ final class BugEvidence {
       .lossesAfterResend, .backlogLostInMaintenance, .skipAtSubscription, .starvedSinceElection,
       .starvedOnRemovedReplica, .missedRoutes, .logged, .partitionAtReset, .partitionAfterPause,
       .brokenStep, .harmAfterStep, .interruptedSnapshot, .suspendedPeer, .missedNodeUp,
-      .replayedDeliveries, .checkpointBeyondLog:
+      .replayedDeliveries, .checkpointBeyondLog, .flushedAck, .revertedEntry, .requeuedBySnapshot,
+      .substitutedDeliveries, .resubscribedDuringFailure:
       return false
     }
   }

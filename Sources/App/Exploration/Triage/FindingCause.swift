@@ -11,6 +11,8 @@ package struct FindingCause: Sendable {
   package let lead: KnownBug?
   /// The value of `shrink --finding` that selects it; nil if there is none.
   package let selector: String?
+  /// Empty unless several queues show it.
+  package let queues: [QueueCause]
 
   /// `run` has been through `Triage`. A run has one finding for the queues of a type, so whatever
   /// explains it has to explain each of them.
@@ -32,6 +34,8 @@ package struct FindingCause: Sendable {
     let isKnown = causes.allSatisfy { $0.known?.isComplete == true }
     bugs = isKnown ? causes.flatMap { $0.known?.causes ?? [] }.uniqued() : []
     lead = isKnown ? nil : causes.lazy.compactMap { $0.known?.leads.first }.first
+    let failed = causes.flatMap { $0.known?.byQueue ?? [] }
+    queues = failed.count > 1 ? failed : []
     let suspects = causes.isEmpty && hasUnexplainedLoss ? run.findings : causes
     selector = (suspects.first { $0.known?.isComplete != true } ?? suspects.first)?.selector
   }

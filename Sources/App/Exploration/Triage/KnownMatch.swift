@@ -17,6 +17,7 @@ struct KnownMatch: Hashable, Sendable {
   private var unexplained: String?
   /// The bugs that fit its symptom, version and faults, whether or not it has their signs.
   private(set) var leads: [KnownBug]
+  private(set) var byQueue: [QueueCause] = []
 
   /// `holds` says whether the run met a condition at any time, and `explains` whether it has the
   /// evidence of a bug. If `isCombined`, each violated guarantee may have a bug of its own.
@@ -79,10 +80,13 @@ struct KnownMatch: Hashable, Sendable {
       || bug.canStall && stalls.contains(guarantee) && !errors.contains(guarantee)
   }
 
-  /// The first bug, and each further one that explains a guarantee which those before it do not.
+  /// The first bug, and each further one that explains a guarantee which those before it do not, or
+  /// only some of its violations.
   private static func needed(_ bugs: [KnownBug], for finding: TrialFinding) -> [KnownBug] {
-    let first = finding.signatures.compactMap { one in bugs.first { covers($0, one.guarantee) } }
-    return bugs.filter { $0 == bugs.first || first.contains($0) }
+    // A crash can stall a queue, but the signs of another bug say more about that.
+    let ordered = bugs.filter { $0.crashSite == nil } + bugs
+    let first = finding.signatures.compactMap { one in ordered.first { covers($0, one.guarantee) } }
+    return bugs.filter { $0 == bugs.first || first.contains($0) || $0.sharesViolations }
   }
 
   /// Whether known bugs explain all of the finding.
@@ -93,8 +97,24 @@ struct KnownMatch: Hashable, Sendable {
     leads = (bugs + leads.filter(hasEvidence) + leads).uniqued()
   }
 
+  /// The match of a queue that stalls because this one's does. `rest` is that of its other
+  /// violations. Nil unless known bugs explain both.
+  func passingOnStall(beside rest: KnownMatch?) -> KnownMatch? {
+    let stalling = causes.filter(\.canStall)
+    guard isComplete, !stalling.isEmpty, rest?.isComplete != false else { return nil }
+    var passed = rest ?? self
+    passed.causes = (stalling + (rest?.causes ?? [])).uniqued()
+    passed.bugs = (stalling + (rest?.bugs ?? [])).uniqued()
+    return passed
+  }
+
   /// A finding of several queues is known only if each of them is, possibly by another bug.
   mutating func divide(among queues: [(name: String, match: KnownMatch)]) {
+    byQueue = queues.map { name, match in
+      QueueCause(
+        queue: name, bugNames: match.causes.map(\.scenario).uniqued(),
+        isExplained: match.isComplete)
+    }
     let open = queues.filter { !$0.match.isComplete }.map(\.name)
     if open.isEmpty, !queues.isEmpty {
       causes = queues.flatMap(\.match.causes).uniqued()

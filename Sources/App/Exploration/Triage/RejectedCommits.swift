@@ -8,21 +8,27 @@ import Workloads
 /// The sign of `commit-after-reject`: the lost messages of a quorum queue were committed in
 /// transactions, and their channels could have rejected them.
 struct RejectedCommits {
-  private static let guarantees: [Guarantee] = [.atLeastOnce, .queueLimits, .linearizableBag]
+  private static let guarantees: [Guarantee] = [.atLeastOnce, .linearizableBag]
 
   let history: History
   let plan: TestPlan
 
-  /// Whether nacks in place of the commits would have been correct, and would leave no loss.
-  func explain(_ lost: Set<MessageID>, in queue: QueueID) -> Bool {
+  /// Whether nacks in place of the commits would leave no loss, and would have been correct, or
+  /// those of a channel that missed its queue's status in one of the `failures`.
+  func explain(_ lost: Set<MessageID>, in queue: QueueID, after failures: FaultEffects = .init())
+    -> Bool
+  {
     let transactional = plan.transactionalPublishers(of: queue)
     guard !lost.isEmpty, lost.allSatisfy({ transactional.contains($0.client) }),
       let events = nacking(lost, in: queue),
       let judged = try? HistoryJudge.judge(
-        History(header: history.header, events: events), plan: plan),
+        History(header: history.header, events: events), plan: plan.withAllWitnesses),
       let result = judged.run.queues.first(where: { $0.description.id == queue })
     else { return false }
-    return result.finding(.queueLimits) != nil
+    let missed = MissedStatuses(of: queue, in: events, after: failures).messages
+    return result.finding(.queueLimits)?.witnesses.allSatisfy {
+      $0.message.map(missed.contains) == true
+    } == true
       && !Self.guarantees.contains { result.violates($0) && isChecked($0, in: result) }
   }
 
@@ -87,6 +93,12 @@ struct RejectedCommits {
 }
 
 extension TestPlan {
+  var withAllWitnesses: TestPlan {
+    var plan = self
+    plan.criteria.witnessLimit = .max
+    return plan
+  }
+
   func transactionalPublishers(of queue: QueueID) -> Set<ClientID> {
     let own = (clients ?? []).filter {
       $0.description.queue == queue && $0.description.role == .publisher

@@ -10,10 +10,14 @@ struct ResentSettlements {
   /// The time in which the channel learns of the new leader, and sends them.
   private static let resending = Duration.seconds(1)
 
-  /// What such a consumer received until then.
+  /// What such a consumer received until then, and what was acked meanwhile without a delivery.
   private(set) var messages: Set<MessageID> = []
 
-  init(of queue: QueueID, in events: [TimedEvent], under failures: FaultEffects) {
+  /// `acks` has the times at which the queue removed undelivered messages as acked.
+  init(
+    of queue: QueueID, in events: [TimedEvent], under failures: FaultEffects,
+    acks: [(message: MessageID, at: Instant)] = []
+  ) {
     var owners: [SessionID: ClientID] = [:]
     var cancelled: Set<ClientID> = []
     var cancels: [OperationID: (client: ClientID, at: Instant)] = [:]
@@ -49,7 +53,9 @@ struct ResentSettlements {
         guard meanwhile.contains(where: { isSlow || $0.from + Self.resending >= since }) else {
           continue
         }
-        exposedUntil[client] = timed.at + Self.resending
+        let exposure = since...timed.at + Self.resending
+        exposedUntil[client] = exposure.upperBound
+        messages.formUnion(acks.filter { exposure.contains($0.at) }.map(\.message))
       case .delivered(let delivery) where delivery.queue == queue:
         guard let client = owners[delivery.receipt.session], let end = exposedUntil[client],
           timed.at <= end

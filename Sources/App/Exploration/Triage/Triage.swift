@@ -29,13 +29,17 @@ struct Triage {
     if run.identity.isOwnBroker || findings.isEmpty { return findings }
     let names = plan.queues.map(\.name)
     let reports = run.timeline.unexplainedCrashEvents.compactMap { CrashReport($0, queues: names) }
-    return Self.grouping(findings, by: reports).map { finding in
+    let described = Self.grouping(findings, by: reports).map { finding in
+      var described = finding
+      described.crash = finding.crash ?? crashBehind(finding)
+      described.stalls = stalls(of: finding.queues)
+      described.hasErrorWithoutCrash = hasErrorWithoutCrash(described)
+      return described
+    }
+    return described.map { finding in
       var matched = finding
-      matched.crash = finding.crash ?? crashBehind(finding)
-      matched.stalls = stalls(of: finding.queues)
-      matched.hasErrorWithoutCrash = hasErrorWithoutCrash(matched)
-      var known = match(matched, in: finding.queues)
-      known.divide(among: finding.queues.map { ($0, match(part(of: matched, in: $0), in: [$0])) })
+      var known = match(finding, in: finding.queues)
+      known.divide(among: finding.queues.map { ($0, match(finding, in: $0, among: described)) })
       if !known.isComplete {
         known.preferLeads { bug in
           !bug.signs.isEmpty
@@ -45,6 +49,22 @@ struct Triage {
       matched.known = known
       return matched
     }
+  }
+
+  /// The bug that stalls one queue also explains the stalls that this causes in another.
+  private func match(_ finding: TrialFinding, in name: String, among all: [TrialFinding])
+    -> KnownMatch
+  {
+    let own = part(of: finding, in: name)
+    let direct = match(own, in: [name])
+    if direct.isComplete { return direct }
+    for other in evidence.queues(stalling: name) {
+      guard let stalled = all.first(where: { $0.queues.contains(other) }) else { continue }
+      let cause = match(part(of: stalled, in: other), in: [other])
+      let rest = own.withoutStalls.map { match($0, in: [name]) }
+      if let passed = cause.passingOnStall(beside: rest) { return passed }
+    }
+    return direct
   }
 
   /// The part of a finding that concerns one queue. Generated queues can meet different bugs.
@@ -61,6 +81,9 @@ struct Triage {
     if evidence.hasTracedLoss(in: [name]), !violated.contains(Self.loss) {
       own.others.append(Self.loss)
     }
+    // Different bugs can crash at one site.
+    let crashes = datedCrashes.map(\.report).filter { $0.concerns(name) }
+    own.crash = crashes.first { finding.signature.crashSite.map($0.isAt) == true } ?? own.crash
     own.hasErrorWithoutCrash = hasErrorWithoutCrash(own)
     return own
   }

@@ -43,6 +43,9 @@ extension RunOutcome {
         ? .documented : cause.bugs.isEmpty ? .unexplained : .knownBug
       explanation.bugs = cause.bugs.map { "\($0.reference): \($0.title)" }
       explanation.bugNames = cause.bugs.map(\.scenario).uniqued()
+      if cause.queues.contains(where: { !$0.bugNames.isEmpty }) {
+        explanation.queues = cause.queues
+      }
       if explanation.kind == .unexplained {
         explanation.lead =
           cause.lead.map {

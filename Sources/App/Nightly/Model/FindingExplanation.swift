@@ -1,3 +1,4 @@
+package import Exploration
 package import Judging
 
 /// What a night tells its reader about one finding of a run.
@@ -23,4 +24,6 @@ package struct FindingExplanation: Hashable, Sendable {
   package var selector: String?
   /// For an unexplained finding: the documented loss or known bug that it resembles.
   package var lead: String?
+  /// If several queues show it: the known bugs of each.
+  package var queues: [QueueCause] = []
 }

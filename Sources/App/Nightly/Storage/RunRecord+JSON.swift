@@ -2,6 +2,7 @@ import Report
 package import CanonicalJSON
 import Environment
 import Harness
+import Exploration
 import Judging
 import Operations
 import SystemControl
@@ -82,15 +83,22 @@ extension RunOutcome: JSONRecord {
   }
 
   static let explanation = JSONCodec<FindingExplanation>.object { field in
-    _ = try field(
-      "version", { !$0.bugNames.isEmpty ? 3 : $0.lead == nil ? 1 : 2 }, .integer(in: 1...3))
+    _ = try field("version", \.formatVersion, .integer(in: 1...4))
     return try FindingExplanation(
       signature: field("signature", \.signature, .record), kind: field("kind", \.kind, .choice),
       sentence: field("sentence", \.sentence, .string), bugs: field("bugs", \.bugs, .list(.string)),
       bugNames: field("bug_names", \.bugNames, .list(.string), omitting: []),
       fixedVersion: field("fixed_version", \.fixedVersion, .optional(.string)),
       selector: field("selector", \.selector, .optional(.string)),
-      lead: field("lead", \.lead, .optional(.string), omitting: nil))
+      lead: field("lead", \.lead, .optional(.string), omitting: nil),
+      queues: field("queues", \.queues, .list(queueCause), omitting: []))
+  }
+
+  private static let queueCause = JSONCodec<QueueCause>.object { field in
+    try QueueCause(
+      queue: field("queue", \.queue, .string),
+      bugNames: field("bug_names", \.bugNames, .list(.string)),
+      isExplained: field("explained", \.isExplained, .bool))
   }
 
   static let finding = JSONCodec<RunFinding>.object { field in
@@ -115,5 +123,12 @@ extension RunOutcome.Scope {
   fileprivate var formatVersion: Int {
     if !behaviours.isEmpty || !unsupportedBehaviours.isEmpty { return 3 }
     return exercises.isEmpty && omissions.isEmpty ? 1 : 2
+  }
+}
+
+extension FindingExplanation {
+  /// The lowest that has its keys.
+  fileprivate var formatVersion: Int {
+    !queues.isEmpty ? 4 : !bugNames.isEmpty ? 3 : lead == nil ? 1 : 2
   }
 }

@@ -1,4 +1,5 @@
 import Environment
+import Exploration
 import Judging
 import Operations
 import Program
@@ -57,9 +58,20 @@ struct FindingAdvice {
       return switch explanation.kind {
       case .documented: "RabbitMQ documents this behaviour\(queues) under such faults." + remedy
       case .knownBug: explanation.bugs.map { "It matches \($0)." }.joined(separator: " ")
-      case .unexplained: explanation.lead ?? "It matches no documented behaviour and no known bug."
+      case .unexplained:
+        Self.account(of: explanation.queues) ?? explanation.lead
+          ?? "It matches no documented behaviour and no known bug."
       }
     }
+  }
+
+  /// Says which queues to look at, if known bugs explain the others.
+  private static func account(of queues: [QueueCause]) -> String? {
+    let open = queues.filter { !$0.isExplained }.map(\.queue)
+    guard !open.isEmpty else { return nil }
+    let bugs = queues.flatMap(\.bugNames).uniqued()
+    return "Known bugs explain \(queues.count - open.count) of its \(queues.count) queues, but not "
+      + "\(Readable.list(open)). The queues have the signs of \(Readable.list(bugs))."
   }
 
   /// Nil unless the finding fails the night.

@@ -45,7 +45,7 @@ struct FindingGroup {
         return nil
       }
       explanation = found
-      explanation.sentence = ""
+      (explanation.sentence, explanation.queues) = ("", [])
       explanation.signature = FindingSignature(queueType: found.signature.queueType, guarantee: "")
       facts = [
         finding.sightings.last?.directoryInStore, finding.status.rawValue, finding.acceptance,

@@ -88,6 +88,7 @@ static const unsigned char storm_modules[] = {
 #embed "../../../Cluster/Systems/RabbitMQ/Assets/Storm/stoat_storm_line.erl" suffix(, )
 #embed "../../../Cluster/Systems/RabbitMQ/Assets/Storm/stoat_storm_links.erl" suffix(, )
 #embed "../../../Cluster/Systems/RabbitMQ/Assets/Storm/stoat_storm_replica.erl" suffix(, )
+#embed "../../../Cluster/Systems/RabbitMQ/Assets/Storm/stoat_storm_restarts.erl" suffix(, )
 #embed "../../../Cluster/Systems/RabbitMQ/Assets/Storm/stoat_storm_steps.erl" suffix(, )
 0};
 

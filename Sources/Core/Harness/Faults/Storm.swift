@@ -9,6 +9,8 @@ package enum StormBug: String, Hashable, Sendable, CaseIterable {
   case unverifiedAck = "unverified-ack"
   case outdatedAck = "outdated-ack"
   case earlyCheckpoint = "early-checkpoint"
+  case missedNodeUp = "missed-nodeup"
+  case crashWithoutLogWriter = "crash-without-log-writer"
 }
 
 extension FaultOptionKey where Value == Duration {
@@ -52,7 +54,7 @@ extension StormFault.Kind {
   package var effect: FaultEffect {
     switch self {
     case .cut: .linkCut
-    case .crash, .loseWrites: .processCrashed
+    case .crash, .loseWrites, .restartWriter: .processCrashed
     case .suspect, .elect, .transfer, .elected: .leaderMoved
     case .stall, .lag, .lateVotes, .busy, .slowDisk, .snapshot: .delayed
     }

@@ -11,6 +11,7 @@ package struct StormFault: Hashable, Sendable {
     case loseWrites
     /// No fault: the replica on the first node won an election.
     case elected
+    case restartWriter
 
     /// The word in files.
     package var name: String {
@@ -28,6 +29,7 @@ package struct StormFault: Hashable, Sendable {
       case .crash: "crash"
       case .loseWrites: "lose-writes"
       case .elected: "elected"
+      case .restartWriter: "restart-writer"
       }
     }
 

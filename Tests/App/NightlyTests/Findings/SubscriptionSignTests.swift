@@ -41,6 +41,20 @@ import Testing
     #expect(found.messages.isEmpty == !isExposed)
   }
 
+  /// A node is killed at 10 s, and the consume waits from 9 s to 13 s. Nothing is delivered.
+  @Test(arguments: [(8, false), (12, true), (14, true), (15, false)])
+  func anUndeliveredMessageIsExposedOnlyIfItIsAckedMeanwhile(ack: Int, isExposed: Bool) throws {
+    let (run, effects) = try killAtTenSeconds()
+    let steps: [(Int, Event)] = [
+      (0, Self.opening), (9, Self.call(0, .cancel)), (9, Self.call(1, .consume(prefetch: 1))),
+      (13, .completed(OperationID(1), .ok(.accepted))),
+    ]
+    let found = ResentSettlements(
+      of: Self.queue, in: steps.map { TimedEvent(at: run.time($0), $1) }, under: effects,
+      acks: [(Self.message(0), run.time(ack))])
+    #expect(found.messages.isEmpty == !isExposed)
+  }
+
   /// A node is killed at 10 s. The cancel waits from 9 s to 13 s, and the consume does not wait.
   @Test(arguments: [(13, true), (15, false)])
   func aConsumeDirectlyAfterASlowCancelIsExposed(start: Int, isExposed: Bool) throws {

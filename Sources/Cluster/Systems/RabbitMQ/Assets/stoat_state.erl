@@ -170,6 +170,8 @@ signs(Q, Parts, AllChannels) ->
         {"incomplete", lists:keymember(unavailable, 3, Parts)},
         {"missing-replica", IsMember andalso not lists:keymember(replica, 1, Parts)},
         {"remote-dead-letter-worker", [W || W <- Workers, node(W) =/= node()] =/= []},
+        {"only-dead-letters", [Fifo || Fifo <- records(rabbit_fifo, Leaders), element(4, Fifo) =:= 0,
+                                       Worker <- records(dlx_consumer, Fifo), element(4, Worker) =/= #{}] =/= []},
         {"suspected-consumer", [C || C <- Consumers, element(3, C) =:= suspected_down] =/= []},
         {"quiescing-consumer", [C || C <- Consumers, element(3, C) =:= quiescing] =/= []},
         {"abandoned-consumer", [Pid || {Pid, cancelled, _} <- Holders, not lists:member(Pid, AllChannels)] =/= []},

@@ -56,19 +56,18 @@ matched(Term, #memory{matched = Matched}) -> case Matched of {Term, Index} -> In
 %%% Rules
 
 %% A term never falls, and a leader leads only a term whose election it has won.
-terms(#{before := Before, 'after' := #{role := Role, term := Term, voters := Voters}}, Old, New) ->
-    IsElection = map_get(role, Before) =:= candidate andalso Role =:= leader,
+terms(#{before := Before, 'after' := #{role := Role, term := Term, voters := Voters} = After}, Old, New) ->
     [forgotten_vote || Term < Old#memory.term] ++
-        [minority_election || IsElection, not is_majority(count_votes(Term, New), Voters)] ++
+        [minority_election || is_elected(Before, After), not is_majority(count_votes(Term, New), Voters)] ++
         [unelected_leader || Role =:= leader, New#memory.led =/= Term].
 
 %% One vote in a term, and only for a log that is at least as up to date. A candidate that gives up has
 %% not used its own vote.
 votes(#{node := Node, before := Before, received := Received, 'after' := After, sent := Sent}, #memory{vote = Vote}) ->
-    #{role := Role, term := Term, last := Last} = After,
+    #{term := Term, last := Last} = After,
     Granted = [{Candidate, Asked, Offered}
                || {vote_request, Candidate, Asked, Offered} <- [Received], {vote, _} <- Sent],
-    Chosen = [{Asked, Candidate} || {Candidate, Asked, _} <- Granted] ++ [{Term, Node} || Role =:= leader],
+    Chosen = [{Asked, Candidate} || {Candidate, Asked, _} <- Granted] ++ [{Term, Node} || is_elected(Before, After)],
     [double_vote || {VotedIn, Earlier} <- [Vote], {In, Candidate} <- Chosen, In =:= VotedIn, Candidate =/= Earlier] ++
         [outdated_request || {_, Asked, _} <- Granted, Asked < map_get(term, Before)] ++
         [stale_vote || {_, _, Offered} <- Granted, is_older(Offered, map_get(last, Before))] ++
@@ -164,14 +163,14 @@ learn_match(#{before := #{last := {Last, _}}, received := {append, _, Term, {Ind
 learn_match(_, Memory) -> Memory.
 
 %% What the replica has promised in this step.
-remember(#{node := Node, received := Received, 'after' := After, sent := Sent} = Step, Memory) ->
+remember(#{node := Node, before := Before, received := Received, 'after' := After, sent := Sent} = Step, Memory) ->
     #{role := Role, term := Term, last := {Last, _}, commit := Commit, applied := Applied} = After,
     #memory{vote = Vote, acked = Acked, committed = Committed, runs = Runs} = Memory,
     Votes = [{In, Candidate} || {vote_request, Candidate, In, _} <- [Received], {vote, _} <- Sent],
     Kept = case first_removed(Step) of none -> Acked; Removed -> min(Acked, Removed - 1) end,
     OnDisk = lists:min([Last + 1 | map_get(unwritten, Step)]) - 1,
     {Needed, Older} = lists:splitwith(fun({First, _}) -> First > Applied end, Runs),
-    Memory#memory{term = Term, vote = hd(Votes ++ [{Term, Node} || Role =:= leader] ++ [Vote]),
+    Memory#memory{term = Term, vote = hd(Votes ++ [{Term, Node} || is_elected(Before, After)] ++ [Vote]),
                   acked = lists:max([Kept | [min(Index, OnDisk) || {ack, _, _, {Index, _}} <- Sent]]),
                   committed = if Role =:= leader -> max(Commit, Committed); true -> Committed end,
                   runs = Needed ++ lists:sublist(Older, 8)}.
@@ -196,6 +195,8 @@ term_at(Index, #memory{runs = Runs}) ->
     end.
 
 contradicts({Index, Term}, Memory) -> not lists:member(term_at(Index, Memory), [Term, unknown]).
+is_elected(#{role := Role}, #{role := NextRole}) -> Role =:= candidate andalso NextRole =:= leader.
+
 count_votes(Term, #memory{votes = Votes}) -> case Votes of {Term, Count} -> Count; _ -> 0 end.
 is_majority(Count, Voters) -> Count * 2 > length(Voters).
 is_older({Index, Term}, {OtherIndex, OtherTerm}) -> {Term, Index} < {OtherTerm, OtherIndex}.

@@ -2,7 +2,7 @@
 %% A node's part of the storm: what the controller calls, and what outlives a replica's process.
 %% docs/reference/storm.md says why a real cluster can have each fault.
 -export([prepare/0, adopt/2, start/2, collect/0]).
--export([queue/1, current/0, peers/0, avoids/1, note/4, cut/3, cut_until/2, keep/2, take/1, restart/2, now/0]).
+-export([names/0, queue/1, current/0, peers/0, avoids/1, note/4, cut/3, cut_until/2, keep/2, take/1, now/0]).
 -compile({no_auto_import, [now/0]}).
 
 -type name() :: atom().
@@ -31,7 +31,7 @@ adopt(Queues, Avoided) ->
     Named = [{ra_name(Queue), Queue, Place} || {Place, Queue} <- lists:enumerate(0, Queues)],
     ets:insert(?MODULE, [{avoided, Avoided} | [{{queue, Name}, Queue, Place} || {Name, Queue, Place} <- Named]]),
     [begin
-         restart(Name, none),
+         stoat_storm_restarts:replica(Name),
          [integer_to_list(Place), $\n]
      end || {Name, _, Place} <- Named, Pid <- [whereis(Name)], is_pid(Pid), not stoat_storm_replica:is_hooked(Pid)].
 
@@ -57,6 +57,12 @@ collect() ->
     [[lists:join($\s, [integer_to_list(Place), atom_to_list(Kind), integer_to_list(At - Start),
                        integer_to_list(Time) | lists:map(fun stoat_storm_steps:host/1, Nodes)]), $\n]
      || {_, Place, Kind, At, Time, Nodes} <- ets:tab2list(?FAULTS)].
+
+%% This node's replicas that the storm concerns.
+-spec names() -> [name()].
+names() ->
+    [Name || [Name] <- ets:match(?MODULE, {{queue, '$1'}, '_', '_'}),
+             ra_directory:uid_of(quorum_queues, Name) =/= undefined].
 
 %% The queue of a replica; `none` unless the storm concerns it.
 -spec queue(name()) -> resource() | none.
@@ -106,15 +112,6 @@ keep(Key, Value) -> ets:insert(?MODULE, {{kept, Key}, Value}).
 -spec take(term()) -> term() | none.
 take(Key) -> case ets:take(?MODULE, {kept, Key}) of [{_, Value}] -> Value; [] -> none end.
 
-%% Starts a replica from its files, as a boot does, once its last process has exited.
--spec restart(name(), pid() | none) -> term().
-restart(Name, none) ->
-    ra:stop_server(quorum_queues, {Name, node()}),
-    ra:restart_server(quorum_queues, {Name, node()});
-restart(Name, Pid) ->
-    Monitor = monitor(process, Pid),
-    receive {'DOWN', Monitor, _, _, _} -> restart(Name, none) end.
-
 -spec now() -> integer().
 now() -> erlang:monotonic_time(millisecond).
 
@@ -135,6 +132,7 @@ init(Caller) ->
     ets:new(?FAULTS, [named_table, public, ordered_set]),
     ets:insert(?MODULE, [{peers, []}, {avoided, []}]),
     stoat_storm_steps:init(),
+    stoat_storm_restarts:start(),
     Caller ! ?MODULE,
     loop().
 

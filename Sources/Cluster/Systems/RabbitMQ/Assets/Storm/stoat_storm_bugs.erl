@@ -2,7 +2,7 @@
 %% Neutralises the known bugs that a storm is told to avoid. Each is bounded by the bug's cause, and only
 %% loses or delays a message, or omits a checkpoint or a fault.
 %% docs/reports has a page for each.
--export([avoids_effect/3, avoids_message/3, avoids_death/1]).
+-export([avoids_effect/3, avoids_message/3, postpones/3, avoids_death/1, avoids_writer_restart/0]).
 
 -spec avoids_effect(term(), gen_statem:event_type(), map()) -> boolean().
 avoids_effect({cast, _, {_, {append_entries_reply, _, _, _, _, _} = Reply}}, Type, Server) ->
@@ -38,12 +38,22 @@ is_in_log(Index, Term, Log) -> lists:member(element(1, ra_log:fetch_term(Index, 
 -spec avoids_message(atom(), term(), map()) -> boolean().
 avoids_message(await_condition, {pre_vote_rpc, _, _, Term, _, _, _, _}, #{current_term := Own} = Server)
   when Term > Own ->
-    ra_server:leader_id(Server) =:= ra_server:id(Server) andalso stoat_storm:avoids('two-leaders');
-%% suspended-peer: a leader that hands over ignores the end of a peer's suspension. It gets the message again.
-avoids_message(await_condition, {unsuspend_peer, _} = Message, _) ->
-    stoat_storm:avoids('suspended-peer') andalso is_reference(erlang:send_after(100, self(), Message));
+    is_handing_over(Server) andalso stoat_storm:avoids('two-leaders');
 avoids_message(_, _, _) -> false.
+
+%% suspended-peer and missed-nodeup: a leader that hands over ignores this news. It gets it after its wait.
+-spec postpones(atom(), term(), map()) -> boolean().
+postpones(await_condition, {unsuspend_peer, _}, _) -> stoat_storm:avoids('suspended-peer');
+postpones(await_condition, {Status, _, _}, Server) when Status =:= nodeup; Status =:= nodedown ->
+    is_handing_over(Server) andalso stoat_storm:avoids('missed-nodeup');
+postpones(_, _, _) -> false.
+
+is_handing_over(Server) -> ra_server:leader_id(Server) =:= ra_server:id(Server).
 
 %% snapshot-gap: a replica dies with the live entries of a snapshot in its log, but without the snapshot.
 -spec avoids_death(map()) -> boolean().
 avoids_death(_) -> stoat_storm_steps:has_partial_snapshot() andalso stoat_storm:avoids('snapshot-gap').
+
+%% crash-without-log-writer: a replica has to write, or to start, while the writer is down.
+-spec avoids_writer_restart() -> boolean().
+avoids_writer_restart() -> stoat_storm:avoids('crash-without-log-writer').

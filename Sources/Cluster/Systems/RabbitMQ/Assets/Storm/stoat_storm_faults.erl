@@ -4,10 +4,11 @@
 -export([pause/1, strike/2]).
 -export_type([moment/0]).
 
-%% `timer`, a role that a replica has entered, or one of the other MOMENTS.
--type moment() :: atom().
+%% `timer`, a role that a replica has entered, one of the other MOMENTS, or the start of a transfer.
+-type moment() :: atom() | {handover, Successor :: node()}.
 
--define(KINDS, [cut, stall, lag, late_votes, busy, slow_disk, suspect, elect, transfer, snapshot, crash, lose_writes]).
+-define(KINDS, [cut, stall, lag, late_votes, busy, slow_disk, suspect, elect, transfer, snapshot, crash, lose_writes,
+                fall_behind]).
 -define(MOMENTS, [leader, candidate, pre_vote, await_condition, receive_snapshot, recovered, deposed, voted,
                   truncated, snapshot_taken, snapshot_chunk, new_term_entry, committed, appended]).
 
@@ -15,6 +16,7 @@
 -define(EPISODE, 6000).
 -define(LULL, 900).
 -define(SHORTEST, 20).
+-define(LONGEST_WRITER_RESTART, 200).
 
 %% The milliseconds until a replica's next `timer` moment.
 -spec pause(atom()) -> pos_integer().
@@ -31,13 +33,18 @@ strike(Name, Moment) ->
     case weather(Name) of
         #{kinds := [_ | _] = Kinds, longest := Longest} = Weather when Longest > ?SHORTEST ->
             case rand:uniform() < odds(Moment, Weather) of
-                true -> inject(Name, pick(Kinds), ?SHORTEST + rand:uniform(Longest - ?SHORTEST));
+                true -> inject(Name, kind(Moment, Kinds), ?SHORTEST + rand:uniform(Longest - ?SHORTEST));
                 false -> []
             end;
         _ -> []
     end.
 
+%% A leader that is cut off from its successor misses the election.
+kind({handover, Successor}, _) -> {cut, Successor};
+kind(_, Kinds) -> pick(Kinds).
+
 odds(timer, _) -> 1;
+odds({handover, _}, #{kinds := Kinds, odds := Odds}) -> case lists:member(cut, Kinds) of true -> Odds; false -> 0 end;
 odds(Moment, #{moments := Moments, odds := Odds}) ->
     case lists:member(Moment, Moments) of
         false -> 0;
@@ -52,7 +59,9 @@ weather(Name) ->
             Time = Age + erlang:phash2({Seed, Name}, ?EPISODE),
             Draw = fun(Key, Options) -> lists:nth(1 + erlang:phash2({Seed, Name, Key}, length(Options)), Options) end,
             Episode = Time div ?EPISODE,
-            #{kinds => [Kind || Kind <- ?KINDS, Draw(Kind, [true, false])],
+            %% The queues of a node share its log writer, so the storm draws that kind for all of them.
+            #{kinds => [Kind || Kind <- ?KINDS, Draw(Kind, [true, false])] ++
+                  [restart_writer || erlang:phash2(Seed, 2) =:= 0, not stoat_storm_bugs:avoids_writer_restart()],
               moments => [Moment || Moment <- ?MOMENTS, Draw({Episode, Moment}, [true, false])],
               pause => Draw({Episode, pause}, [250, 500, 1000]),
               odds => Draw({Episode, odds}, [0.3, 0.7]),
@@ -60,9 +69,21 @@ weather(Name) ->
                                     ?EPISODE - ?LULL - Time rem ?EPISODE, Left - 100])}
     end.
 
+inject(_, restart_writer, Time) ->
+    stoat_storm_restarts:writer(min(Time, rand:uniform(?LONGEST_WRITER_RESTART))),
+    [];
+%% Two faults at once, after which this replica needs a snapshot. They rarely coincide by chance.
+inject(Name, fall_behind, Time) ->
+    Peers = stoat_storm:peers(),
+    give(Name, cut, Peers, orders(cut, Peers, Time)) ++
+        give(Name, snapshot, Peers, {Time, [{Node, {snapshots, Time}} || Node <- [node() | Peers]]});
+inject(Name, {cut, Peer}, Time) -> give(Name, cut, [Peer], orders(cut, [Peer], Time));
 inject(Name, Kind, Time) ->
     Peers = case stoat_storm:peers() of [] -> []; All -> pick([All, [pick(All)]]) end,
-    {Length, Orders} = orders(Kind, Peers, Time),
+    give(Name, Kind, Peers, orders(Kind, Peers, Time)).
+
+%% Records a fault, and returns this replica's part of its orders.
+give(Name, Kind, Peers, {Length, Orders}) ->
     Reached = lists:usort([Node || {Node, _} <- Orders] ++ [Peer || Kind =:= cut, Peer <- Peers]),
     case {Kind, Orders} of
         {_, []} -> ok;

@@ -3,7 +3,7 @@
 %%
 %% All messages from one node wait in one lane, and leave it in order. Answers to vote requests have a
 %% lane of their own, because they come through helper processes.
--export([send/3, monitor/2, demonitor/1, nodes/0]).
+-export([send/3, monitor/2, demonitor/1, nodes/0, cast/2]).
 -export([init/1, admit/2, delay/3, congest/1, cut/1, obey/1]).
 -compile({no_auto_import, [monitor/2, demonitor/1, nodes/0]}).
 
@@ -14,7 +14,7 @@
 -record(lane, {state = connected, line = stoat_storm_line:new()}).
 -record(links, {name, lanes = #{}, monitors = #{}, congested_until}).
 
-%%% What Ra calls instead of the functions of `erlang`
+%%% What Ra calls instead of the functions of `erlang` and `gen_statem`
 
 -spec send(term(), term(), list()) -> ok | nosuspend | noconnect.
 send(To, Message, Options) ->
@@ -48,6 +48,19 @@ demonitor(Monitor) ->
 
 -spec nodes() -> [node()].
 nodes() -> [Node || Node <- erlang:nodes(), get(?MODULE) =:= undefined orelse not is_cut(Node)].
+
+%% The local sender of a snapshot passes on the peer's answer. That must not wait in the peer's lane, where the
+%% sender's exit would overtake it.
+-spec cast(term(), term()) -> ok.
+cast({Name, Node} = Leader, {{_, Peer}, _} = Answer) when Node =:= node(), is_atom(Peer) ->
+    case whereis(Name) of
+        Pid when is_pid(Pid) -> case stoat_storm_replica:is_hooked(Pid) of
+                                    true -> stoat_storm_replica:order(Leader, {links, {local, Answer}});
+                                    false -> gen_statem:cast(Leader, Answer)
+                                end;
+        undefined -> ok
+    end;
+cast(Server, Message) -> gen_statem:cast(Server, Message).
 
 %%% What the storm calls
 
@@ -92,6 +105,7 @@ cut(Node) ->
 %% Takes an order that this module gave to its own process, and returns the events for Ra.
 -spec obey(term()) -> [event()].
 obey({signal, Message}) -> [{info, Message}];
+obey({local, Message}) -> [{cast, Message}];
 obey({reconnect, Node}) ->
     case cut_time_left(Node) of
         0 ->

@@ -25,6 +25,7 @@ do_init(Original, #{id := {Name, _}, uid := Uid, system_config := #{names := Nam
         none -> Original(Config);
         _ ->
             put(?MODULE, #replica{name = Name, started = stoat_storm:now()}),
+            stoat_storm_restarts:await_writer(),
             stoat_storm_links:init(Name),
             stoat_storm_disk:init(Uid, Names),
             stoat_storm_steps:resume(Name, Uid),
@@ -102,8 +103,15 @@ hurry(#{system_config := System, log_init_args := Log} = Config) ->
 step(Role, Type, Message, Data) when Role =:= post_init; Role =:= recover ->
     ra_server_proc:Role(Type, Message, Data);
 step(Role, Type, Message, Data) ->
-    case stoat_storm_bugs:avoids_message(Role, Message, server(Data)) orelse ra_server_proc:Role(Type, Message, Data) of
-        true -> keep_state_and_data;
+    case {stoat_storm_bugs:avoids_message(Role, Message, server(Data)),
+          stoat_storm_bugs:postpones(Role, Message, server(Data))} of
+        {true, _} -> keep_state_and_data;
+        {_, true} -> {keep_state_and_data, [postpone]};
+        _ -> observe(Role, Type, Message, Data)
+    end.
+
+observe(Role, Type, Message, Data) ->
+    case ra_server_proc:Role(Type, Message, Data) of
         {keep_state, Next} -> {keep_state, Next, conclude(Role, Role, Message, Data, Next)};
         {keep_state, Next, Actions} -> {keep_state, Next, wrap(Actions) ++ conclude(Role, Role, Message, Data, Next)};
         {next_state, NextRole, Next, Actions} ->
@@ -139,6 +147,9 @@ obey(release_writes, _, _) -> stoat_storm_disk:release(), [];
 obey(timer, Role, Data) ->
     later(stoat_storm_faults:pause((get(?MODULE))#replica.name), timer),
     strike(timer, Role, Data);
+obey({writer_down, Time}, _, _) ->
+    stoat_storm_steps:fault((get(?MODULE))#replica.name, restart_writer, Time, [node()]),
+    [];
 obey({cut, Peer}, _, _) -> stoat_storm_links:cut(Peer), [];
 obey({delay, Lane, Delay, Time}, _, _) -> stoat_storm_links:delay(Lane, Delay, Time), [];
 obey({congest, Time}, _, _) -> stoat_storm_links:congest(Time), [];
@@ -151,9 +162,12 @@ obey({suspect, Time}, _, Data) ->
 obey(elect, Role, _) -> [{cast, election_timeout} || Role =:= follower orelse Role =:= await_condition];
 obey({transfer, Node}, _, _) ->
     #replica{name = Name} = get(?MODULE),
-    spawn(fun() -> catch ra:transfer_leadership({Name, node()}, {Name, Node}, 1000) end),
+    spawn(ra, transfer_leadership, [{Name, node()}, {Name, Node}]),
     [];
 obey(snapshot, _, _) -> [{cast, {aux_command, force_checkpoint}}];
+obey({snapshots, Time}, Role, Data) ->
+    later(Time * 3 div 4, snapshot),
+    obey(snapshot, Role, Data);
 obey(crash, _, Data) -> die(fun stoat_storm_disk:flush/0, Data);
 obey({lose_writes, Time}, _, _) ->
     stoat_storm_disk:delay(stall, Time + 50),
@@ -169,7 +183,7 @@ die(EndWrites, Data) ->
         true ->
             EndWrites(),
             stoat_storm_steps:exit(storm),
-            spawn(stoat_storm, restart, [Name, self()]),
+            stoat_storm_restarts:replica_after(Name, self()),
             process_flag(trap_exit, false),
             exit(self(), shutdown),
             timer:sleep(infinity)

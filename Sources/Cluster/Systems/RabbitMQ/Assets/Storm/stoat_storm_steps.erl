@@ -38,7 +38,7 @@ effect(_) -> ok.
 step(_, NextRole, _, _, _) when NextRole =:= terminating_leader; NextRole =:= terminating_follower -> [];
 step(Role, NextRole, Message, Server, NextServer) ->
     #steps{sent = Sent, memory = Memory} = Steps = get(?MODULE),
-    Received = if Role =:= recovered -> restart; true -> received(Message) end,
+    Received = if Role =:= recovered -> restart; true -> received(Message, Server, NextServer) end,
     Step = #{node => node(), before => state(Role, Server), received => Received,
              'after' => state(NextRole, NextServer), sent => lists:reverse(Sent),
              appended => stoat_storm_disk:take_appended(), unwritten => stoat_storm_disk:unwritten()},
@@ -91,6 +91,13 @@ state(Role, #{log := Log, cluster := Cluster} = Server) ->
       snapshot => ra_log:snapshot_index_term(Log),
       voters => [Node || {{_, Node}, Member} <- maps:to_list(Cluster), stoat_raft:is_voter(Member)]}.
 
+%% A flush to segments matters only if it changes which entry the replica takes for its last written one.
+received({ra_log_event, {segments, _, _}}, #{log := Log}, #{log := NextLog, current_term := Term}) ->
+    Written = ra_log:last_written(NextLog),
+    case ra_log:last_written(Log) of Written -> other; _ -> {flushed, none, Term, Written} end;
+received(Message, _, _) -> received(Message).
+
+received({leader_call, Request}) -> received(Request);
 received({unsuspend_peer, {_, Node}}) -> {unsuspend, Node};
 received({nodeup, Node, _}) -> {nodeup, Node};
 received({{_, Node}, Reply}) when is_atom(Node) -> message(Node, Reply);
@@ -126,8 +133,10 @@ note_sent(Node, Message) ->
         Known -> put(?MODULE, Steps#steps{sent = [Known | Sent]})
     end.
 
-%% Ra 3 passes the live entries of a snapshot through the log, with gaps between them.
-without_snapshot_entries(#{before := #{role := receive_snapshot}} = Step) -> Step#{appended := []};
+%% Ra 3 passes the live entries of a snapshot through the log, with gaps between them, and removes them
+%% if it aborts.
+without_snapshot_entries(#{before := #{role := receive_snapshot} = Before, 'after' := #{last := Last}} = Step) ->
+    Step#{before := Before#{last := Last}, appended := []};
 without_snapshot_entries(Step) -> Step.
 
 moments(#{before := Before, received := Received, 'after' := After, sent := Sent, appended := Appended}) ->
@@ -135,6 +144,7 @@ moments(#{before := Before, received := Received, 'after' := After, sent := Sent
     #{role := NextRole, last := {NextIndex, NextTerm}} = After,
     Changed = fun(Key) -> map_get(Key, Before) =/= map_get(Key, After) end,
     IsResumed = Role =:= await_condition andalso NextRole =:= leader,
+    [{handover, Node} || Role =:= leader, NextRole =:= await_condition, {transfer, Node} <- [Received]] ++
     [Moment || {Moment, true} <-
                    [{NextRole, NextRole =/= Role andalso NextRole =/= follower andalso not IsResumed},
                     {recovered, Received =:= restart},
@@ -154,7 +164,7 @@ record(#{before := Before, received := Received, 'after' := After, sent := Sent}
     Line = {os:system_time(microsecond), map_get(role, Before), After, Received, Sent, Broken},
     IsNotable = maps:with([role, term], Before) =/= maps:with([role, term], After) orelse
         Moments -- [committed, appended, snapshot_chunk, snapshot_taken, new_term_entry] =/= [] orelse
-        is_ignored_news(Before, Received),
+        has_later_effect(Before, Received),
     if
         Broken =/= [] ->
             put(?MODULE, Steps#steps{broken = [{Rule, map_get(term, After)} || Rule <- Broken] ++ Reported}),
@@ -167,9 +177,10 @@ record(#{before := Before, received := Received, 'after' := After, sent := Sent}
         true -> ok
     end.
 
-%% A replica that waits does nothing with these, which can stall its queue later.
-is_ignored_news(#{role := await_condition}, {Kind, _}) -> Kind =:= unsuspend orelse Kind =:= nodeup;
-is_ignored_news(_, _) -> false.
+%% A replica that waits ignores this news, which can stall its queue later. A flush decides its later acks.
+has_later_effect(#{role := await_condition}, {Kind, _}) -> Kind =:= unsuspend orelse Kind =:= nodeup;
+has_later_effect(_, {flushed, _, _, _}) -> true;
+has_later_effect(_, _) -> false.
 
 is_unreported(Rule, Term, #steps{broken = Reported}) ->
     Terms = proplists:get_all_values(Rule, Reported),
