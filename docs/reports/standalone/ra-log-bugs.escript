@@ -18,6 +18,7 @@ bugs() ->
      {"flushed-ack-restart", fun flushed_ack_restart/1},
      {"unwritten-overwrite", fun(Mode) -> unwritten_overwrite(restart, Mode) end},
      {"unwritten-overwrite-resend", fun(Mode) -> unwritten_overwrite(resend, Mode) end},
+     {"unwritten-overwrite-shorter", fun shorter_overwrite/1},
      {"crash-without-log-writer", fun leader_without_log_writer/1},
      {"crash-without-log-writer-follower", fun follower_without_log_writer/1},
      {"snapshot-overwrite", fun snapshot_overwrite/1}].
@@ -69,15 +70,7 @@ flushed_ack_restart(Mode) ->
 %% In the control, the log writer crashes after it has written them.
 -spec unwritten_overwrite(restart | resend, mode()) -> verdict().
 unwritten_overwrite(Recovery, Mode) ->
-    write_uncommitted(lists:seq(1, 5)),
-    elect_b_without_a([]),
-    replace_uncommitted(lists:seq(101, 110)),
-    case Mode of
-        bug -> ok;
-        control -> ok = sys:resume(log_writer(a)), await_written(a)
-    end,
-    kill_log_writer(a),
-    restart_log_writer(a),
+    lose_replacements(lists:seq(101, 110), Mode),
     case Recovery of
         restart -> stop_replica(a), ok = restart_replica(a);
         resend -> ok
@@ -99,6 +92,29 @@ unwritten_overwrite(Recovery, Mode) ->
         true -> no_bug;
         false -> {bug, "the replicas have diverged"}
     end.
+
+%% If the new entries are fewer than the old ones, the follower does not start again.
+-spec shorter_overwrite(mode()) -> verdict().
+shorter_overwrite(Mode) ->
+    lose_replacements([101], Mode),
+    stop_replica(a),
+    restart_replica(a),
+    case await(fun() -> applied(a) =:= [101] end, ?STEP_TIMEOUT) of
+        true -> no_bug;
+        false -> {bug, "a does not start again"}
+    end.
+
+-spec lose_replacements([pos_integer()], mode()) -> term().
+lose_replacements(Messages, Mode) ->
+    write_uncommitted(lists:seq(1, 5)),
+    elect_b_without_a([]),
+    replace_uncommitted(Messages),
+    case Mode of
+        bug -> ok;
+        control -> ok = sys:resume(log_writer(a)), await_written(a)
+    end,
+    kill_log_writer(a),
+    restart_log_writer(a).
 
 %% A leader crashes if it learns the status of a monitored node while its log writer is down, and stays down.
 %% In the control, the log writer is back by then.
