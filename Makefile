@@ -134,6 +134,7 @@ soak: test-build
 	scripts/soak/shrink
 	scripts/soak/bug-reports
 	scripts/soak/traces
+	scripts/soak/storm
 	scripts/soak/mutants
 	scripts/soak/failpoints
 	scripts/soak/nightly
