@@ -4,7 +4,7 @@
 Each mutant acts in one queue, and the first queue is the control. A mutant is caught if it changed
 a result, its queue is invalid, and the control is valid. Later runs leave it out.
 With --night, the mutants share the queues of the default night instead, and a catch must repeat with
-the mutant alone; evidence.py has the rules.
+the mutant alone; evidence.py has the rules. With --storm, storms come first, by the rules of storm_hunt.py.
 Exit codes: 0 if enough mutants were caught, otherwise 1.
 """
 
@@ -23,6 +23,7 @@ sys.dont_write_bytecode = True  # No __pycache__ in a checkout.
 
 from broker import HERE, MutatedBroker
 from night_hunt import hunt_night
+from storm_hunt import hunt_storm
 
 VERSIONS = {"quorum": "4.2.5", "mirrored": "3.13.7"}
 # The unmodified release can fail in this way.
@@ -131,6 +132,8 @@ def parse_options() -> argparse.Namespace:
     mode.add_argument("--scenario", nargs="+", help="other scenarios than the replication suite")
     mode.add_argument("--explore", action="store_true", help="let stoat explore draw the scenarios")
     mode.add_argument("--night", action="store_true", help="run the cells of stoat nightly --init")
+    parser.add_argument("--storm", action="store_true", help="try the mutants in storms first")
+    parser.add_argument("--placebos", type=int, default=0, help="with --night or --storm: add mutants without effect")
     parser.add_argument("--option", action="append", default=[], help="a plan option, as in --option=--rate=12")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--budget", type=float, help="start no run after so many seconds (3600; none with --night)")
@@ -138,13 +141,14 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--runs", type=Path, help="keep the runs in this directory; --night also resumes from it")
     night = parser.add_argument_group("with --night")
     night.add_argument("--cell", nargs="+", default=[], help="only these cells, as in: generated 'failovers*'")
-    night.add_argument("--placebos", type=int, default=0, help="add so many mutants that change nothing")
     night.add_argument("--repeats", type=int, default=5, help="the most repeats of a cell, besides 3 for controls")
     options = parser.parse_args()
     if options.night and (options.type != "quorum" or options.option):
         parser.error("--night runs the default night's quorum queues, and takes no --option")
-    if not options.night and (options.cell or options.placebos):
-        parser.error("--cell and --placebos need --night")
+    if not options.night and (options.cell or (options.placebos and not options.storm)):
+        parser.error("--cell needs --night, and --placebos that or --storm")
+    if options.storm and options.type != "quorum":
+        parser.error("--storm needs quorum queues")
     if options.mutant == [] and not options.placebos:
         parser.error("--mutant needs names, or --placebos")
     if options.budget is None:
@@ -165,7 +169,8 @@ def main():
             print(f"hunt.py: unknown mutants: {', '.join(sorted(unknown))}", file=sys.stderr)
             return 2
         hunt = hunt_night if options.night else hunt_quorum if options.type == "quorum" else hunt_mirrored
-        survivors = hunt(options, broker, list(mutants))
+        survivors = hunt_storm(options, broker, mutants) if options.storm else list(mutants)
+        survivors = hunt(options, broker, survivors)
     caught = len(mutants) - len(survivors)
     is_enough = caught * 100 >= options.percent * len(mutants)
     print(f"{'ok' if is_enough else 'failed'}: caught {caught} of {len(mutants)}; survivors:", *survivors)

@@ -54,7 +54,9 @@ overlap(Left, Right) ->
 rewrite(Beam, Mutants) ->
     {ok, {_, [{abstract_code, {_, Forms}}]}} = beam_lib:chunks(Beam, [abstract_code]),
     Wrapped = lists:foldl(fun wrap/2, lists:keydelete(eof, 1, Forms), Mutants),
-    {ok, _, Code} = compile:forms(Wrapped ++ [record_fields(Forms)], [export_all, debug_info, report_errors]),
+    %% As an attribute, the option also holds when a storm compiles the module again.
+    Exported = [{attribute, 0, compile, export_all}, record_fields(Forms)],
+    {ok, _, Code} = compile:forms(Wrapped ++ Exported, [debug_info, report_errors]),
     ok = file:write_file(Beam, Code).
 
 wrap({Owner, {Name, _, Function, Arity}}, Forms) ->

@@ -2,7 +2,8 @@
 
 Usage: storm.py STOAT
 
-The storm must find the broken step in those queues and draw it, and find that step in no other queue.
+The storm must find the broken step in those queues, draw it, and blame no known bug for it.
+Each other queue must be valid, or explained by known bugs.
 """
 
 import json
@@ -11,45 +12,45 @@ import sys
 import tempfile
 from pathlib import Path
 
+sys.dont_write_bytecode = True  # No __pycache__ in a checkout.
+
 from broker import HERE, MutatedBroker
+from storm_hunt import queue_names, scenario, symptoms
 
 MUTANT, RULE = "leader_commits_alone", "minority-commit"
-PLANTED = ["stoat.minute.quorum-2", "stoat.minute.quorum-3"]
-SCENARIO = """
-name: minute
-summary: Two storms, each with its calm period.
-workload: {name: queue, set: {publish-interval: 300ms, prefetch: 4, hold: 20ms}}
-queues: 6
-deadlines: {drain: 15s}
-tail: 13s
-steps:
-  - {at: 2s, fault: storm, for: 17s}
-  - {after: 30s, fault: storm, for: 17s}
-"""
+QUEUES = queue_names(5)
+PLANTED = QUEUES[1:3]
 
 
-def broken_rules(queue):
-    witnesses = [witness for finding in queue["findings"] for witness in finding["witnesses"]]
-    return {witness["raft_failure"] for witness in witnesses if "raft_failure" in witness}
+def run_night(stoat, directory):
+    """Returns the run's directory, and the explanations of its findings."""
+    broker = MutatedBroker("4.2.5", HERE / "quorum_mutants.erl", directory)
+    broker.assign(dict.fromkeys(PLANTED, MUTANT))
+    storms, night, store = directory / "storm.yaml", directory / "night.yaml", directory / "store"
+    storms.write_text(scenario(len(QUEUES), storms=2, seconds=17))
+    options = {"rabbitmq-home": str(broker.home), "queue-types": "quorum", "no-control": True}
+    night.write_text(json.dumps({"seeds": [1], "options": options, "matrix": {"scenario": [str(storms)]}}))
+    result = subprocess.run([stoat, "nightly", night, "--store", store], capture_output=True, text=True, check=False)
+    assert result.returncode == 1, result.stdout + result.stderr
+    records = [json.loads(path.read_text()) for path in store.glob("latest/records/*.json")]
+    (record,) = [each for each in records if each["run"]["purpose"] == "fresh"]
+    return store / "latest/runs" / record["directory"], record["outcome"]["explanations"]
 
 
 def main(stoat, directory):
-    broker = MutatedBroker("4.2.5", HERE / "quorum_mutants.erl", directory)
-    broker.assign(dict.fromkeys(PLANTED, MUTANT))
-    scenario = directory / "minute.yaml"
-    scenario.write_text(SCENARIO)
-    options = ["--rabbitmq-home", broker.home, "--queue-types", "quorum", "--no-control", "--runs-directory", directory]
-    command = [stoat, "compare", "--scenario", scenario, *options]
-    result = subprocess.run(command, capture_output=True, text=True, check=False)
-    assert result.returncode == 1, result.stdout + result.stderr
+    run, explanations = run_night(stoat, directory)
+    queues = json.loads((run / "results.json").read_text())["run"]["queues"]
+    found = {queue["name"]: symptoms(queue) for queue in queues}
+    assert [name for name in found if RULE in found[name]] == PLANTED, found
 
-    (results,) = directory.glob("2*/results.json")
-    rules = {queue["name"]: broken_rules(queue) for queue in json.loads(results.read_text())["run"]["queues"]}
-    assert [name for name, broken in rules.items() if RULE in broken] == PLANTED, rules
-    page = results.with_name("report.html").read_text()
+    explained = {cause["queue"] for each in explanations for cause in each.get("queues", []) if cause["explained"]}
+    left = [queue["name"] for queue in queues if queue["verdict"] != "valid" and queue["name"] not in explained]
+    assert left == PLANTED, (left, found)
+
+    page = (run / "report.html").read_text()
     assert page.count('aria-label="Steps of the replicas"') >= len(PLANTED)
     assert "ran a storm, which shortened" in page
-    print(f"ok: caught {MUTANT} in {len(PLANTED)} of {len(rules)} queues")
+    print(f"ok: caught {MUTANT} in {len(PLANTED)} of {len(queues)} queues; {len(explained)} others met known bugs")
 
 
 if __name__ == "__main__":

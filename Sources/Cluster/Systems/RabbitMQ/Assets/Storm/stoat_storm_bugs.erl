@@ -27,9 +27,12 @@ is_unverified({_, Term, IsSuccess, _, Index, _}, #{log := Log, last_applied := A
 
 %% outdated-ack: a follower names its last written entry, although one of a later term has replaced that.
 is_outdated({_, _, _, _, Index, Term}, #{log := Log}) ->
+    ra_log:last_written(Log) =:= {Index, Term} andalso has_replaced_last_written(Log).
+
+has_replaced_last_written(Log) ->
+    {Index, Term} = ra_log:last_written(Log),
     {Last, LastTerm} = ra_log:last_index_term(Log),
-    ra_log:last_written(Log) =:= {Index, Term} andalso Term =/= LastTerm andalso
-        (Index >= Last orelse not is_in_log(Index, Term, Log)).
+    Term =/= LastTerm andalso (Index >= Last orelse not is_in_log(Index, Term, Log)).
 
 %% A snapshot may have replaced the entry.
 is_in_log(Index, Term, Log) -> lists:member(element(1, ra_log:fetch_term(Index, Log)), [Term, undefined]).
@@ -51,8 +54,11 @@ postpones(_, _, _) -> false.
 is_handing_over(Server) -> ra_server:leader_id(Server) =:= ra_server:id(Server).
 
 %% snapshot-gap: a replica dies with the live entries of a snapshot in its log, but without the snapshot.
+%% outdated-ack: it has stored the index of a replaced entry as applied, and would start with that entry.
 -spec avoids_death(map()) -> boolean().
-avoids_death(_) -> stoat_storm_steps:has_partial_snapshot() andalso stoat_storm:avoids('snapshot-gap').
+avoids_death(#{log := Log}) ->
+    stoat_storm_steps:has_partial_snapshot() andalso stoat_storm:avoids('snapshot-gap') orelse
+        stoat_storm:avoids('outdated-ack') andalso has_replaced_last_written(Log).
 
 %% crash-without-log-writer: a replica has to write, or to start, while the writer is down.
 -spec avoids_writer_restart() -> boolean().
