@@ -9,8 +9,8 @@
 
 -define(KINDS, [cut, stall, lag, late_votes, busy, slow_disk, suspect, elect, transfer, snapshot, crash, lose_writes,
                 fall_behind]).
--define(MOMENTS, [leader, candidate, pre_vote, await_condition, receive_snapshot, recovered, deposed, voted,
-                  truncated, snapshot_taken, snapshot_chunk, new_term_entry, committed, appended]).
+-define(MOMENTS, [leader, candidate, pre_vote, await_condition, recovered, deposed, voted, truncated,
+                  snapshot_taken, snapshot_chunk, new_term_entry, committed, appended]).
 
 %% In milliseconds. No fault reaches into the lull at the end of an episode, in which the queue can work.
 -define(EPISODE, 6000).
@@ -41,9 +41,12 @@ strike(Name, Moment) ->
 
 %% A leader that is cut off from its successor misses the election.
 kind({handover, Successor}, _) -> {cut, Successor};
+%% Without a delay, a snapshot arrives too fast for anything to interrupt it.
+kind(receive_snapshot, _) -> slow_snapshot;
 kind(_, Kinds) -> pick(Kinds).
 
 odds(timer, _) -> 1;
+odds(receive_snapshot, #{odds := Odds}) -> Odds;
 odds({handover, _}, #{kinds := Kinds, odds := Odds}) -> case lists:member(cut, Kinds) of true -> Odds; false -> 0 end;
 odds(Moment, #{moments := Moments, odds := Odds}) ->
     case lists:member(Moment, Moments) of
@@ -77,6 +80,10 @@ inject(Name, fall_behind, Time) ->
     Peers = stoat_storm:peers(),
     give(Name, cut, Peers, orders(cut, Peers, Time)) ++
         give(Name, snapshot, Peers, {Time, [{Node, {snapshots, Time}} || Node <- [node() | Peers]]});
+inject(Name, slow_snapshot, Time) ->
+    Peers = stoat_storm:peers(),
+    {Kind, Delay} = pick([{stall, stall}, {lag, rand:uniform(200)}]),
+    give(Name, Kind, Peers, {Time, [{node(), {delay, Peer, Delay, Time}} || Peer <- Peers]});
 inject(Name, {cut, Peer}, Time) -> give(Name, cut, [Peer], orders(cut, [Peer], Time));
 inject(Name, Kind, Time) ->
     Peers = case stoat_storm:peers() of [] -> []; All -> pick([All, [pick(All)]]) end,

@@ -98,7 +98,7 @@ hurry(#{system_config := System, log_init_args := Log} = Config) ->
             install_snap_rpc_timeout => ?SEND_SNAPSHOT, max_append_entries_rpc_batch_size => Pick([1, 4, 16, 16]),
             log_init_args := Log#{min_checkpoint_interval => 4},
             system_config := System#{receive_snapshot_timeout => ?RECEIVE_SNAPSHOT,
-                                     snapshot_chunk_size => Pick([700, 1000000])}}.
+                                     snapshot_chunk_size => Pick([300, 700, 1000000])}}.
 
 step(Role, Type, Message, Data) when Role =:= post_init; Role =:= recover ->
     ra_server_proc:Role(Type, Message, Data);
