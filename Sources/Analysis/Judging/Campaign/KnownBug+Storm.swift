@@ -53,9 +53,11 @@ extension KnownBug {
     cause: "It takes the next term from a pre-vote, and resumes leading when its wait times out.",
     symptoms: [.stateMachineSafety])
 
-  /// The two leaders meet, or a follower is told to replace what it has applied.
+  /// The two leaders meet, a follower is told to replace what it has applied, or a leader gets an
+  /// ack beyond its log.
   private static let twoLeaderCrashes = [
     ("_rpc_in_same_term", "leader_saw"), ("ra_server:handle_follower", "{assert,"),
+    ("ra_server:make_rpc_effect", "{assert,"),
   ].map { site, reason in
     var bug = twoLeaders
     bug.symptoms = [.cleanLogs]

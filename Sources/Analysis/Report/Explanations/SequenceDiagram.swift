@@ -20,7 +20,8 @@ struct SequenceDiagram {
   let nodes: [NodeID]
 
   private var steps: [ReplicaStep] { excerpt.steps }
-  private var height: Double { Self.top + Self.rowHeight * Double(steps.count) }
+  /// The last row has a third line if its step broke a rule.
+  private var height: Double { Self.top + Self.rowHeight * (Double(steps.count) + 0.4) }
 
   /// One sentence for each step, for formats without drawings.
   var lines: [String] { steps.map { "\(time(of: $0)): \($0.sentence)\(verdict(on: $0))" } }
@@ -49,13 +50,14 @@ struct SequenceDiagram {
     let style = isWrong ? "dispute-name" : nil
     let state =
       "\(step.nextRole.words) in term \(step.term), log to \(step.lastIndex), "
-      + "commit \(step.commitIndex)" + verdict(on: step)
+      + "commit \(step.commitIndex)"
     return Markup(joining: [
       .text(time(of: step), Self.timeWidth - 12, y + 4, "tick", anchor: "end"),
       step.received.isRemote ? arrow(from: step.received.peer, to: x, at: y) : Markup(),
       .circle(isWrong || isFault ? "mark bad" : "mark good", x: x, y: y, radius: isWrong ? 6 : 4),
       .text(Readable.shortened(step.action, to: Self.maxCharacters), textStart, y - 1, style),
       .text(state, textStart, y + 13, style ?? "tick"),
+      step.broken.first.map { .text($0.clause, textStart, y + 27, style) } ?? Markup(),
     ])
   }
 

@@ -41,7 +41,7 @@ extension NightlyFile {
         - {scenario: [split-brain, generated, isolated-follower, busy-links], workload: generated}
       include:
         - {workload: generated, queues: 12}
-        # Thousands of faults inside each quorum queue. It needs 4.2 or later, and takes 4 minutes.
+        # Thousands of faults inside each quorum queue. It needs 4.2 or later, and takes 5 minutes.
         # - {scenario: storm}
       # rabbitmq: [3.13.7, 4.3.6]        # from stoat rabbitmq list (default: the system's)
       # resend: [true, false]            # flags take true or false
