@@ -37,7 +37,7 @@ extension ReplicaStep.Message {
       .preVoteRequest, .preVote, .noPreVote:
       true
     case .written, .timeout, .suspicion, .transfer, .unsuspend, .nodeup, .restart, .killed,
-      .crashed, .flushed, .fault, .other:
+      .crashed, .flushed, .gap, .fault, .other:
       false
     }
   }
@@ -60,6 +60,7 @@ extension ReplicaStep.Message {
     case .noPreVote: "a refused pre-vote in term \(term)"
     case .written: "wrote entries"
     case .flushed: "learned that its segments end at \(position)"
+    case .gap: "found a gap in its log at index \(number(at: 0) ?? 0)"
     case .timeout: "timed out"
     case .suspicion: "suspected \(other)"
     case .transfer: "was asked to hand over to \(other)"

@@ -16,7 +16,7 @@ package struct ReplicaStep: Hashable, Sendable {
       case preVote = "pre_vote"
       case noPreVote = "no_pre_vote"
       case written, timeout, suspicion, transfer, unsuspend, nodeup, restart, killed, crashed
-      case flushed, fault, other
+      case flushed, gap, fault, other
     }
 
     package let kind: Kind

@@ -36,14 +36,56 @@ package struct StepSigns {
     steps.contains { $0.node == node && $0.received.fault == .restartWriter }
   }
 
-  /// Whether a replica was killed after a part of a snapshot, and has not run since.
+  /// Whether a replica started with a gap in its log, after it had received part of a snapshot.
   package var hasInterruptedSnapshot: Bool {
-    steps.grouped(by: \.node).contains { own in
-      guard let kill = own.lastIndex(where: { $0.received.kind == .killed }) else { return false }
-      return own[..<kill].contains { $0.nextRole == .receiveSnapshot }
-        && own[kill...].contains { $0.received.kind == .crashed }
-        && !own[kill...].contains { $0.received.kind == .restart }
+    steps.contains { $0.received.kind == .gap && $0.received.details.contains("partial") }
+  }
+
+  /// The first index of each other such gap that a replica found after its log writer's restart.
+  package var gapsAfterWriterRestarts: [Int] {
+    sinceWriterRestarts.joined().map(\.received)
+      .filter { $0.kind == .gap && !$0.details.contains("partial") }.compactMap { $0.number(at: 0) }
+  }
+
+  /// Whether a replica did not find an entry at its start, after its log writer had restarted.
+  package var hasFailedStartAfterWriterRestart: Bool {
+    sinceWriterRestarts.contains { own in
+      own.indices.contains { place in
+        own[place].received.kind == .crashed && own[place].received.details == ["unwrap"]
+          && own[..<place].last { [.killed, .crashed, .restart].contains($0.received.kind) }
+            .map { $0.received.kind != .restart } == true
+      }
     }
+  }
+
+  /// Whether a follower could not write the entry that a later term has at this index. It then
+  /// waits without an answer.
+  func hasFailedWrite(on node: NodeID, at index: Int, after term: Int) -> Bool {
+    sinceWriterRestarts.joined().contains { step in
+      guard step.node == node, step.received.kind == .append, step.term > term,
+        let previous = step.received.number(at: 1), let count = step.received.number(at: 3)
+      else { return false }
+      return step.role == .follower && step.nextRole == .awaitCondition && step.sent.isEmpty
+        && previous < index && index <= previous &+ count
+    }
+  }
+
+  /// Whether a replica removed this index for a snapshot, and had it again when it next started.
+  func hasRestoredTail(on node: NodeID, at index: Int) -> Bool {
+    let own = steps.filter { $0.node == node }
+    return own.indices.contains { place in
+      let step = own[place]
+      guard step.role == .follower, step.nextRole == .receiveSnapshot, step.lastIndex < index,
+        let start = own[place...].first(where: { $0.received.kind == .restart })
+      else { return false }
+      return start.commitIndex < index && index < start.lastIndex
+        && step.received.number(at: 1).map { start.lastIndex <= $0 } == true
+    }
+  }
+
+  /// The steps of each replica, from the first restart of its log writer.
+  private var sinceWriterRestarts: [ArraySlice<ReplicaStep>] {
+    steps.grouped(by: \.node).map { $0.drop { $0.received.fault != .restartWriter } }
   }
 
   /// Whether a replica started with a state beyond the end of its log, and crashed afterwards.

@@ -82,6 +82,51 @@ package struct TraceSigns {
     }?.first?.node
   }
 
+  /// Whether a replica applied an outdated entry where the replicas diverge, after it had failed to
+  /// write the right one.
+  package var divergesAtFailedWrite: Bool {
+    eachOutdatedEntry { steps.hasFailedWrite(on: $0.node, at: $0.index, after: $0.term) }
+  }
+
+  /// Likewise, after a restart had undone its removal for a snapshot.
+  package var divergesAtRestoredTail: Bool {
+    eachOutdatedEntry { steps.hasRestoredTail(on: $0.node, at: $0.index) }
+  }
+
+  private func eachOutdatedEntry(_ holds: (AppliedEntry) -> Bool) -> Bool {
+    guard let divergence, divergence.isOfCommands, let applied = byIndex[divergence.index],
+      let latest = applied.map(\.term).max()
+    else { return false }
+    let outdated = applied.filter { $0.term < latest }
+    return !outdated.isEmpty && outdated.allSatisfy(holds)
+  }
+
+  /// The nodes whose last reconnection before an instant overtook the loss of their channels.
+  package func nodesWithLateDowns(before end: Instant) -> [NodeID] {
+    var (silent, overtaking, late) = (Set<String>(), Set<String>(), Set<String>())
+    for index in byIndex.keys.sorted() {
+      guard let entry = byIndex[index]?.first,
+        Instant(unixMilliseconds: entry.unixMilliseconds, origin: origin) <= end
+      else { continue }
+      if let nodes = entry.nodes(of: "nodedown") {
+        (silent, overtaking) = (silent.union(nodes), [])
+      } else if let nodes = entry.nodes(of: "nodeup") {
+        overtaking.formUnion(silent.intersection(nodes))
+        (silent, late) = (silent.subtracting(nodes), late.subtracting(nodes))
+      } else if entry.isDisconnection {
+        (silent, late) = ([], late.union(overtaking))
+      }
+    }
+    return late.sorted().compactMap { UInt32($0.dropFirst()).map { NodeID($0) } }
+  }
+
+  /// Whether the states first differ after entries that a replica lacked since a restart of its
+  /// log writer.
+  package var divergesAfterGap: Bool {
+    guard let divergence, !divergence.isOfCommands else { return false }
+    return steps.gapsAfterWriterRestarts.contains { $0 <= divergence.index }
+  }
+
   /// Those of these messages that an ack removed, each with every node whose log had an entry of an
   /// earlier term at the message's index.
   package func acksAtOverwrittenIndexes(of messages: [MessageID])
@@ -103,9 +148,7 @@ package struct TraceSigns {
     }
   }
 
-  package var hasDisconnection: Bool {
-    entries.contains { $0.nodes(of: "down") != nil && $0.command.hasSuffix("noconnection}") }
-  }
+  package var hasDisconnection: Bool { entries.contains(where: \.isDisconnection) }
 
   package func hasReplica(on node: NodeID) -> Bool { entries.contains { $0.node == node } }
 
@@ -168,5 +211,12 @@ package struct TraceSigns {
       let consumer = key.map { command(at: $0, on: removal.node) } ?? settlement
       return consumer.split(separator: ",").contains { $0.hasPrefix("<0.") }
     }
+  }
+}
+
+extension AppliedEntry {
+  /// Whether it reports that the leader has lost its connection to a channel.
+  fileprivate var isDisconnection: Bool {
+    nodes(of: "down") != nil && command.hasSuffix("noconnection}")
   }
 }

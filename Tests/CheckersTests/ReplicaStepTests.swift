@@ -16,6 +16,7 @@ import Testing
   private static let transfer = "leader await_condition 1 5 1 5 transfer,n2 - -"
   private static let preVote =
     "await_condition await_condition 2 5 1 5 pre_vote_request,n3,2,5,1 - -"
+  private static let writerRestart = "follower follower 3 6 3 4 fault,,restart_writer,50,n1 - -"
   private static let resumption = "await_condition leader 2 5 1 5 timeout - unelected_leader"
 
   /// The steps are those of n1, 1 ms apart, with spaces for tabs and `-` for an empty field.
@@ -82,7 +83,7 @@ import Testing
   }
 
   @Test func aWriterRestartCountsOnItsOwnNode() throws {
-    let restart = "follower follower 3 6 3 4 fault,,restart_writer,50,n1 - -"
+    let restart = Self.writerRestart
     #expect(try signs(restart).hasWriterRestart(on: NodeID(1)))
     #expect(try !signs(restart).hasWriterRestart(on: NodeID(2)))
     let crash = restart.replacing("restart_writer", with: "crash")
@@ -130,14 +131,87 @@ import Testing
     #expect(try signs(Self.transfer, vote, Self.resumption).known(withOutdatedAck: true).isEmpty)
   }
 
-  @Test func aSnapshotCountsAsInterruptedUntilTheReplicaStarts() throws {
-    let part = "follower receive_snapshot 2 5 1 5 snapshot,n2,2,90,2 - -"
-    let kill = "receive_snapshot receive_snapshot 2 5 1 5 killed - -"
-    let crash = "recover recover 0 0 0 0 crashed,,corrupt_log - -"
-    let start = "recovered follower 2 5 1 5 restart - -"
-    #expect(try signs(part, kill, crash).hasInterruptedSnapshot)
-    #expect(try !signs(part, kill, crash, start).hasInterruptedSnapshot)
-    #expect(try !signs(start, "follower follower 2 5 1 5 killed - -", crash).hasInterruptedSnapshot)
+  @Test func aGapFollowsFromAPartialSnapshotOrFromAWriterRestart() throws {
+    let gap = "recover recover 0 0 0 0 gap,,6 - -"
+    let partial = gap.replacing(",6", with: ",6,partial")
+    #expect(try signs(partial).hasInterruptedSnapshot)
+    #expect(try !signs(Self.writerRestart, gap).hasInterruptedSnapshot)
+    #expect(try signs(Self.writerRestart, gap).gapsAfterWriterRestarts == [6])
+    #expect(try signs(Self.writerRestart, partial).gapsAfterWriterRestarts.isEmpty)
+    #expect(try signs(gap, Self.writerRestart).gapsAfterWriterRestarts.isEmpty)
+  }
+
+  @Test func aStartFailsByTheWriterOnlyAfterItsRestart() throws {
+    let (kill, start) = (
+      "follower follower 3 6 3 4 killed - -", "recovered follower 3 6 3 4 restart - -"
+    )
+    let crash = "follower follower 3 6 3 4 crashed,,unwrap - -"
+    #expect(try signs(Self.writerRestart, kill, crash).hasFailedStartAfterWriterRestart)
+    #expect(try !signs(kill, crash, Self.writerRestart).hasFailedStartAfterWriterRestart)
+    #expect(try !signs(Self.writerRestart, kill, start, crash).hasFailedStartAfterWriterRestart)
+  }
+
+  /// n1 has these steps, and applies this entry. The others apply index 2 in term 3.
+  private func divergence(_ steps: [String], entry: String) throws -> TraceSigns {
+    let traces = ReplicaTraces(of: Story.header.nodes) { node in
+      let own = steps.enumerated().map { "step 0 \($0 * 1_000) \($1) ." } + [entry]
+      return Self.file(of: node == NodeID(1) ? own : ["other 0 2 3 0 3 8 - {noop,8}"])
+    }
+    return try #require(TraceSigns.all(in: traces, of: ["quorum"])["quorum"])
+  }
+
+  @Test(
+    arguments: [
+      ("append,n2,3,1,1,4,1 -", true), ("append,n2,3,2,1,4,1 -", false),
+      ("append,n2,3,1,1,4,1 reject,n2,3,1,1", false),
+    ])
+  func anOutdatedEntryNeedsAFailedWriteOfItsIndex(messages: String, isKnown: Bool) throws {
+    let (write, old) = (
+      "follower await_condition 3 6 2 1 \(messages) -", "other 0 2 2 0 2 0 - {purge}"
+    )
+    #expect(
+      try divergence([Self.writerRestart, write], entry: old).divergesAtFailedWrite == isKnown)
+    #expect(try !divergence([write], entry: old).divergesAtFailedWrite)
+  }
+
+  @Test(
+    arguments: [
+      (1, "3 0 3 9 - {noop,8}", true), (5, "3 0 3 9 - {noop,8}", false),
+      (1, "2 0 2 8 - {purge}", false),
+    ])
+  func aGapExplainsOnlyLaterDifferencesOfState(gap: Int, entry: String, isKnown: Bool) throws {
+    let steps = [Self.writerRestart, "recover recover 0 0 0 0 gap,,\(gap) - -"]
+    #expect(try divergence(steps, entry: "other 0 2 \(entry)").divergesAfterGap == isKnown)
+  }
+
+  @Test(arguments: [("5 3 1", true), ("5 3 5", false), ("9 3 1", false), ("1 1 1", false)])
+  func aTailCountsAsRestoredOnlyUpToTheInterruptedSnapshot(log: String, isKnown: Bool) throws {
+    let steps = [
+      "follower receive_snapshot 3 1 1 1 snapshot,n2,3,5,3 - -",
+      "recovered follower 3 \(log) restart - -",
+    ]
+    let entry = "other 0 2 2 0 2 0 - {purge}"
+    #expect(try divergence(steps, entry: entry).divergesAtRestoredTail == isKnown)
+    #expect(try !divergence(steps.reversed(), entry: entry).divergesAtRestoredTail)
+  }
+
+  @Test(
+    arguments: [
+      ("nodedown nodeup down", true), ("nodedown down nodeup", false),
+      ("nodedown down nodeup down", false), ("nodedown nodeup down nodeup", false),
+      ("nodedown nodeup other down", false),
+    ])
+  func aDownIsLateOnlyDirectlyAfterItsNodesReconnection(order: String, isLate: Bool) throws {
+    let commands = [
+      "nodedown": "{nodedown,r2@n2}", "nodeup": "{nodeup,r2@n2}", "other": "{nodedown,r3@n3}",
+      "down": "{down,<7.1.0>,noconnection}",
+    ]
+    let entries = order.split(separator: " ").enumerated().map { place, name in
+      "other 0 \(place + 1) 1 0 1 0 - \(commands[String(name), default: ""])"
+    }
+    let traces = ReplicaTraces(of: Story.header.nodes) { _ in Self.file(of: entries) }
+    let signs = try #require(TraceSigns.all(in: traces, of: ["quorum"])["quorum"])
+    #expect(signs.nodesWithLateDowns(before: .never) == (isLate ? [NodeID(2)] : []))
   }
 
   @Test func aCheckpointIsBeyondTheLogOnlyAtAStartBeforeACrash() throws {

@@ -13,7 +13,7 @@
 -type verdict() :: {bug, io_lib:chars()} | no_bug.
 -type steps() :: fun((mode()) -> verdict()).
 -type message() :: integer().
--type command() :: {publish, message()} | purge | snapshot | checkpoint | read | {monitor | nodedown, node()}.
+-type command() :: {publish | snapshot, message()} | purge | snapshot | checkpoint | read | {monitor | nodedown, node()}.
 -type queue() :: [{ra:index(), message()}].
 
 -define(REPLICAS, [a, b, c]).
@@ -59,6 +59,7 @@ init(_) -> [].
 -spec apply(map(), command(), queue()) -> {queue(), term(), list()}.
 apply(#{index := Index}, {publish, Message}, Queue) -> {Queue ++ [{Index, Message}], ok, []};
 apply(#{index := Index}, snapshot, Queue) -> {Queue, Index, [{release_cursor, Index, Queue}]};
+apply(Meta, {snapshot, Message}, Queue) -> apply(Meta, snapshot, element(1, apply(Meta, {publish, Message}, Queue)));
 apply(#{index := Index}, checkpoint, Queue) -> {Queue, Index, [{checkpoint, Index, Queue}]};
 apply(_, {monitor, Node}, Queue) -> {Queue, ok, [{monitor, node, Node}]};
 apply(_, {nodedown, _}, Queue) -> {Queue, ok, []};

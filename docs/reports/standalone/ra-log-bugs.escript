@@ -1,6 +1,6 @@
 #!/usr/bin/env escript
 %% Reproduces bugs in the log of an unmodified Ra, with its own timers. The script only stops, kills, suspends and
-%% disconnects processes, and rolls the WAL over.
+%% disconnects processes, drops messages as a broken connection does, and rolls the WAL over.
 %%
 %%   ERL_LIBS=path/to/rabbitmq/plugins escript ra-log-bugs.escript BUG [--control]
 %%
@@ -19,9 +19,15 @@ bugs() ->
      {"unwritten-overwrite", fun(Mode) -> unwritten_overwrite(restart, Mode) end},
      {"unwritten-overwrite-resend", fun(Mode) -> unwritten_overwrite(resend, Mode) end},
      {"unwritten-overwrite-shorter", fun shorter_overwrite/1},
+     {"failed-write", fun failed_write/1},
+     {"failed-write-start", fun failed_write_start/1},
+     {"missed-resend", fun(Mode) -> missed_resend(next_segment, Mode) end},
+     {"missed-resend-same-segment", fun(Mode) -> missed_resend(same_segment, Mode) end},
+     {"missed-resend-first-segment", fun(Mode) -> missed_resend(first_segment, Mode) end},
      {"crash-without-log-writer", fun leader_without_log_writer/1},
      {"crash-without-log-writer-follower", fun follower_without_log_writer/1},
-     {"snapshot-overwrite", fun snapshot_overwrite/1}].
+     {"snapshot-overwrite", fun snapshot_overwrite/1},
+     {"snapshot-tail", fun snapshot_tail/1}].
 
 %%% The bugs
 
@@ -85,8 +91,13 @@ unwritten_overwrite(Recovery, Mode) ->
     finish_flush(a),
     stop_replica(a),
     ok = restart_replica(a),
-    publish(b, [112]),
-    wait_until(fun() -> lists:all(fun(Replica) -> lists:member(112, applied(Replica)) end, ?REPLICAS) end),
+    divergence(112).
+
+%% Publishes a last message to b, and compares the replicas.
+-spec divergence(message()) -> verdict().
+divergence(Last) ->
+    publish(b, [Last]),
+    wait_until(fun() -> lists:all(fun(Replica) -> lists:member(Last, applied(Replica)) end, ?REPLICAS) end),
     [io:format("~w has applied ~w~n", [Replica, applied(Replica)]) || Replica <- ?REPLICAS],
     case applied(a) =:= applied(b) of
         true -> no_bug;
@@ -115,6 +126,101 @@ lose_replacements(Messages, Mode) ->
     end,
     kill_log_writer(a),
     restart_log_writer(a).
+
+%% A follower takes the terms of entries that it has failed to write for those of the entries in its log.
+%% In the control, its log writer is back before the entries arrive.
+-spec failed_write(mode()) -> verdict().
+failed_write(Mode) ->
+    write_uncommitted(lists:seq(1, 5)),
+    Uncommitted = metric(a, last_index),
+    %% The first request of the new leader has no entries. It is the last one that a receives before its restart.
+    Follower = whereis(a),
+    true = unregister(a),
+    true = register(a, self()),
+    ok = restart_replica(b),
+    ok = restart_replica(c),
+    ok = ra:trigger_election(id(b)),
+    receive {'$gen_cast', {append_entries_rpc, _, _, _, _, _, []}} = First -> Follower ! First end,
+    publish(b, lists:seq(101, 110)),
+    _ = read(b),
+    ok = sys:suspend(b),
+    true = unregister(a),
+    true = register(a, Follower),
+    wait_until(fun() -> metric(a, last_index) < Uncommitted end),
+    stop_replica(a),
+    ok = restart_replica(a),
+
+    kill_log_writer(a),
+    Mode =:= control andalso restart_log_writer(a),
+    ok = sys:resume(b),
+    publish(b, [111]),
+    timer:sleep(1000),
+    Mode =:= bug andalso restart_log_writer(a),
+    divergence(112).
+
+%% An entry that a follower has failed to write stays in a mem table, and hides its segments at its next start.
+%% In the control, the log writer is back before that entry arrives.
+-spec failed_write_start(mode()) -> verdict().
+failed_write_start(Mode) ->
+    await_written(b),
+    kill_log_writer(b),
+    Mode =:= control andalso restart_log_writer(b),
+    publish(a, [1]),
+
+    %% b is cut off until it needs a snapshot, for which it opens another mem table.
+    Follower = whereis(b),
+    true = unregister(b),
+    Mode =:= bug andalso restart_log_writer(b),
+    {ok, ok, _} = ra:process_command(id(a), purge),
+    Index = snapshot(),
+    true = register(b, Follower),
+    publish(a, [2]),
+    wait_until(fun() -> metric(b, snapshot_index) =:= Index andalso applied(b) =:= [2] end),
+    await_written(b),
+    roll_over(b),
+    finish_flush(b),
+    publish(a, [3]),
+    stop_replica(b),
+    restart_replica(b),
+    case await(fun() -> applied(b) =:= [2, 3] end, 5000) of
+        true -> no_bug;
+        false -> {bug, "b does not start again"}
+    end.
+
+%% A follower never writes the entries after its snapshot, if its log writer crashes with them in its mailbox and the
+%% follower restarts after its next write. In the control, it restarts once that write is confirmed.
+-spec missed_resend(first_segment | same_segment | next_segment, mode()) -> verdict().
+missed_resend(Place, Mode) ->
+    %% The segment writer does not continue a segment of more than 1 KB that a snapshot covers.
+    Place =:= next_segment andalso publish(a, [1 bsl 16000]),
+    {ok, ok, _} = ra:process_command(id(a), purge),
+    Place =/= first_segment andalso begin await_written(b), roll_over(b), finish_flush(b) end,
+    Index = snapshot(),
+    wait_until(fun() -> metric(b, snapshot_index) =:= Index end),
+    await_written(b),
+    ok = sys:suspend(log_writer(b)),
+    publish(a, lists:seq(1, 5)),
+    kill_log_writer(b),
+    restart_log_writer(b),
+
+    ok = sys:suspend(log_writer(b)),
+    publish(a, [6]),
+    Mode =:= control andalso begin ok = sys:resume(log_writer(b)), await_written(b) end,
+    stop_replica(b),
+    ok = sys:resume(log_writer(b)),
+    ok = restart_replica(b),
+    publish(a, [7]),
+    await_written(b),
+
+    %% The flush removes the entries from memory, and the restart reads them from disk.
+    roll_over(b),
+    finish_flush(b),
+    stop_replica(b),
+    restart_replica(b),
+    case await(fun() -> applied(b) =:= lists:seq(1, 7) end, 5000) of
+        true -> no_bug;
+        false -> {bug, io_lib:format("a has applied ~w, but b: ~w", [applied(a), applied(b)])}
+    end.
 
 %% A leader crashes if it learns the status of a monitored node while its log writer is down, and stays down.
 %% In the control, the log writer is back by then.
@@ -186,6 +292,37 @@ snapshot_overwrite(Mode) ->
         wait_until(fun() -> metric(b, snapshot_index) =:= Second end),
         no_bug
     end.
+
+%% A follower that stops while it receives a snapshot joins its uncommitted entries to the snapshot's live ones.
+%% In the control, it stops after the snapshot is complete.
+-spec snapshot_tail(mode()) -> verdict().
+snapshot_tail(Mode) ->
+    write_uncommitted(lists:seq(1, 5)),
+    stop_replica(a),
+    ok = restart_replica(b),
+    ok = restart_replica(c),
+    ok = ra:trigger_election(id(b)),
+    _ = read(b),
+    publish(b, lists:seq(101, 109)),
+    {ok, Index, _} = ra:process_command(id(b), {snapshot, 110}),
+    wait_until(fun() -> metric(b, snapshot_index) =:= Index end),
+
+    %% a completes the snapshot only when it has written the live entries.
+    ok = sys:suspend(b),
+    ok = restart_replica(a),
+    Mode =:= bug andalso sys:suspend(log_writer(a)),
+    ok = sys:resume(b),
+    wait_until(fun() -> metric(a, case Mode of bug -> last_index; control -> snapshot_index end) =:= Index end),
+    stop_replica(a),
+    ok = sys:resume(log_writer(a)),
+    await_log_writer(a),
+    stop_node(a),
+
+    %% In this term, b would send the snapshot again. In a later one, it believes the end of a's log.
+    transfer_leadership(b, c),
+    transfer_leadership(c, b),
+    ok = restart_node(a),
+    divergence(111).
 
 %%% Uncommitted entries
 

@@ -29,8 +29,9 @@ extension KnownBug {
     + forms(of: unverifiedAck, breaking: .unverifiedAck)
     + forms(of: outdatedAck, breaking: .falseAck)
     + forms(of: flushedAck, breaking: .falseAck, with: [.flushedAck])
-    + twoLeaderCrashes + failedTransfers + [
-      snapshotGap, earlyCheckpoint, unwrittenOverwrite, shorterOverwrite,
+    + twoLeaderCrashes + lostCommitCrashes + failedTransfers + missedResendCrashes + [
+      snapshotTail, lateDown,
+      snapshotGap, earlyCheckpoint, unwrittenOverwrite, shorterOverwrite, failedWrite, missedResend,
     ]
 
   private static let unwrittenAck = KnownBug(
@@ -59,13 +60,15 @@ extension KnownBug {
     ("_rpc_in_same_term", "leader_saw"), ("ra_server:handle_follower", "{assert,"),
     ("ra_server:make_rpc_effect", "{assert,"),
   ].map { site, reason in
-    var bug = twoLeaders
-    bug.symptoms = [.cleanLogs]
-    bug.crashSite = site
-    bug.conditions = [.crashReason(reason)]
-    bug.signs = [.harmAfterStep(.unelectedLeader)]
-    return bug
+    twoLeaders.crash(at: site, with: reason, signs: [.harmAfterStep(.unelectedLeader)])
   }
+
+  /// A follower is told to replace what it has applied.
+  private static let lostCommitCrashes = [
+    (unwrittenAck, [Sign.harmAfterStep(.unwrittenAck)]),
+    (unverifiedAck, [.harmAfterStep(.unverifiedAck)]),
+    (flushedAck, [.harmAfterStep(.falseAck), .flushedAck]),
+  ].map { bug, signs in bug.crash(at: "ra_server:handle_follower", with: "{assert,", signs: signs) }
 
   private static let failedTransfers = [
     KnownBug(
@@ -129,7 +132,43 @@ extension KnownBug {
     title: "A replica never starts again if its log ends before its log writer's last index",
     links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: false,
     cause: "It looks for the term of that entry, which it has removed.", symptoms: ofLostReplica,
-    crashSite: "ra_lib:unwrap")
+    crashSite: "ra_lib:unwrap", signs: [.failedStart])
+
+  private static let failedWrite = KnownBug(
+    scenario: "failed-write",
+    title: "Replicas diverge if a follower is to replace entries while its log writer is down",
+    links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: true,
+    cause: "It compares the leader's next entries with those that it has failed to write.",
+    symptoms: ofDivergence, signs: [.failedWrite, .disputedMessages])
+
+  private static let missedResend = KnownBug(
+    scenario: "missed-resend",
+    title: "A replica loses acked entries if it restarts just after its log writer", links: [],
+    versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: true,
+    cause: "The new writer has forgotten it, and accepts its next entry despite the gap.",
+    symptoms: ofDivergence, signs: [.divergenceAfterGap, .disputedMessages])
+
+  /// The gap is before the first segment, or within one.
+  private static let missedResendCrashes = [
+    ("ra_log:init", "gap_between_snapshot_and_log_range"), ("ra_log_segment:fold", "missing_key"),
+  ].map { site, reason in
+    missedResend.crash(
+      at: site, with: reason, signs: [.gapAfterWriterRestart], symptoms: ofLostReplica)
+  }
+
+  private static let snapshotTail = KnownBug(
+    scenario: "snapshot-tail",
+    title: "A replica applies uncommitted entries if it stops while it receives a snapshot",
+    links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: true,
+    cause: "At its start, it joins the entries that it had removed to the snapshot's live ones.",
+    symptoms: ofDivergence, signs: [.restoredTail, .disputedMessages])
+
+  private static let lateDown = KnownBug(
+    scenario: "late-down",
+    title: "Clients stay suspected if their node reconnects before the leader sees it disconnect",
+    links: [], versions: "seen on 4.2.5 and 4.3.6", isCauseConfirmed: false,
+    cause: "The end of their channels has a low priority, so the news of the node overtakes it.",
+    symptoms: [.progress, .eventualDrain, .noOrphans], signs: [.lateDown])
 
   private static let crashesWithoutWriter = [
     ("handle_node_status_change", "{await_condition"), ("handle_receive_snapshot", "wal_down"),
@@ -167,6 +206,16 @@ extension KnownBug {
     cause: "A segment has both entries, and the channel's search can find the old one.",
     symptoms: [.atLeastOnce, .flaggedRedelivery, .noResurrection, .channelOrder],
     signs: [.substitutedDeliveries])
+
+  /// The same bug where it makes a replica crash.
+  private func crash(
+    at site: String, with reason: String, signs: [Sign], symptoms: [Guarantee] = [.cleanLogs]
+  ) -> KnownBug {
+    var bug = self
+    (bug.crashSite, bug.conditions) = (site, [.crashReason(reason)])
+    (bug.signs, bug.symptoms) = (signs, symptoms)
+    return bug
+  }
 
   /// The broken step alone, and the step with what it can lead to.
   private static func forms(of bug: KnownBug, breaking rule: RaftFailure, with signs: [Sign] = [])

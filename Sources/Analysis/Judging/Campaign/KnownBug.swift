@@ -60,7 +60,7 @@ package struct KnownBug: Hashable, Sendable {
     case brokenStep(RaftFailure)
     /// Besides such steps, the replicas lost or disputed a commit, as can follow from them.
     case harmAfterStep(RaftFailure)
-    /// A replica was killed while it received a snapshot, and has not run since.
+    /// A replica that had received part of a snapshot started with a gap in its log.
     case interruptedSnapshot
     /// A replica started with a state beyond the end of its log, and crashed afterwards.
     case checkpointBeyondLog
@@ -80,6 +80,18 @@ package struct KnownBug: Hashable, Sendable {
     case flushedAck
     /// A replica applied an entry that it had replaced, after it and its log writer had restarted.
     case revertedEntry
+    /// It applied one after it had failed to write the replacement.
+    case failedWrite
+    /// It applied one that it had removed for a snapshot, and that a restart had restored.
+    case restoredTail
+    /// The last reconnection of each stalled node overtook the loss of its channels.
+    case lateDown
+    /// After its log writer had restarted, a replica did not find an entry at its start.
+    case failedStart
+    /// Likewise, it started with a gap directly after its snapshot.
+    case gapAfterWriterRestart
+    /// The states of the replicas first differ after such a gap.
+    case divergenceAfterGap
 
     // In the saved states and the logs
 

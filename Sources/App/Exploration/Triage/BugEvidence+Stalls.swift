@@ -17,7 +17,13 @@ extension BugEvidence {
   /// A queue keeps its dead letters while their queue is full.
   private func holdsDeadLetters(of source: QueuePlan, _ other: QueuePlan) -> Bool {
     source.options.deadLetters == other.id && other.dropPolicy.rejectsPublishes
-      && states.has(.onlyDeadLetters, in: source.id) && !stalls(of: other).isEmpty
+      && states.has(.onlyDeadLetters, in: source.id)
+      && Self.canFollow(stalls(of: source), from: stalls(of: other))
+  }
+
+  /// Whether none of these stalls had ended before the first of its possible causes.
+  static func canFollow(_ stalls: [Witness], from causes: [Witness]) -> Bool {
+    causes.map(\.from).min().map { first in stalls.allSatisfy { first <= $0.to } } == true
   }
 
   /// A message that is routed to several queues is confirmed only when each has it.

@@ -6,60 +6,48 @@ import Operations
 
 /// The signs in the steps that a storm recorded.
 extension BugEvidence {
-  /// What replicas that disagree about a commit go on to break.
-  private static let harms: Set<RaftFailure?> = [
-    nil, .lostCommit, .removedCommit, .twoLeaders, .outdatedAck, .doubleVote, .minorityElection,
-    .minorityCommit, .earlierTermCommit, .needlessTruncation,
-  ]
-
-  func hasOnlyKnownSteps(_ queue: QueueResult, breaking rule: RaftFailure, _ steps: StepSigns)
-    -> Bool
-  {
-    let known = knownFailures(steps)
-    return known.contains(rule) && raftFailures(of: queue).allSatisfy { follows($0, from: known) }
+  func showsInSteps(_ sign: KnownBug.Sign, in queue: QueueResult, _ trace: TraceSigns) -> Bool {
+    let steps = trace.steps
+    var rules: BrokenRules { brokenRules(of: queue, steps) }
+    return switch sign {
+    case .brokenStep(let rule): rules.areKnown(including: rule)
+    case .harmAfterStep(let rule): rules.showHarm(after: rule)
+    case .interruptedSnapshot: steps.hasInterruptedSnapshot
+    case .checkpointBeyondLog: steps.hasCheckpointBeyondLog
+    case .suspendedPeer:
+      stallsOnly(queue, stopsReplicas: true) { steps.ignored(.unsuspend, before: $0) }
+    case .missedNodeUp: stallsOnly(queue) { steps.ignored(.nodeup, before: $0) }
+    case .lateDown: stallsOnly(queue, on: trace.nodesWithLateDowns)
+    case .restoredTail: trace.divergesAtRestoredTail && rules.areKnownButForDivergence
+    case .flushedAck: steps.hasFlushedAck
+    case .revertedEntry:
+      trace.revertedReplica.map(steps.hasWriterRestart) == true && rules.areKnownButForDivergence
+    case .failedWrite: trace.divergesAtFailedWrite && rules.areKnownButForDivergence
+    case .divergenceAfterGap: trace.divergesAfterGap && rules.areKnownButForDivergence
+    case .gapAfterWriterRestart: !steps.gapsAfterWriterRestarts.isEmpty
+    case .failedStart: steps.hasFailedStartAfterWriterRestart
+    default: false
+    }
   }
 
-  /// The divergence itself has no name among the failures.
-  func hasRevertedEntry(_ queue: QueueResult, _ trace: TraceSigns) -> Bool {
-    let known = knownFailures(trace.steps)
-    return trace.revertedReplica.map(trace.steps.hasWriterRestart) == true
-      && raftFailures(of: queue).allSatisfy { $0 == nil || follows($0, from: known) }
+  private func brokenRules(of queue: QueueResult, _ steps: StepSigns) -> BrokenRules {
+    let whole = run.queues.first { $0.description.id == queue.description.id }
+    return BrokenRules(
+      failures: whole?.finding(.stateMachineSafety)?.witnesses.map(\.raftFailure) ?? [],
+      known: steps.known(withOutdatedAck: KnownBug.outdatedAck.affects(run.identity.systemVersion)))
   }
 
-  private func knownFailures(_ steps: StepSigns) -> Set<RaftFailure> {
-    steps.known(withOutdatedAck: KnownBug.outdatedAck.affects(run.identity.systemVersion))
-  }
-
-  private func follows(_ failure: RaftFailure?, from known: Set<RaftFailure>) -> Bool {
-    failure.map(known.contains) == true
-      || failure == .twoLeaders && known.contains(.unelectedLeader)
-      || failure == .outdatedAck && !known.isDisjoint(with: [.falseAck, .unverifiedAck])
-  }
-
-  /// The first witness is the first broken step. A second leader can do any harm, but a wrong
-  /// ack only by losing a commit.
-  func hasHarm(_ queue: QueueResult, after rule: RaftFailure, _ steps: StepSigns) -> Bool {
-    let (failures, known) = (raftFailures(of: queue), knownFailures(steps))
-    let later = failures.filter { $0.map(known.contains) != true }
-    guard known.contains(rule), failures.first?.map(known.contains) == true,
-      later.allSatisfy(Self.harms.contains)
-    else { return false }
-    return rule == .unelectedLeader
-      ? later.contains(.twoLeaders) || later.contains(nil)
-      : later.contains(.lostCommit) || later.contains(.removedCommit)
-  }
-
-  /// Each starved consumer, or the single active one that it waits for, is on a node of which the
-  /// leader then ignored such news. Other failures need any such node, and publishers stall only
-  /// without a majority.
-  func hasIgnored(_ news: ReplicaStep.Message.Kind, in queue: QueueResult, _ steps: StepSigns)
-    -> Bool
-  {
+  /// Each stalled client, or the single active consumer that it waits for, is on one of the nodes
+  /// that were affected by then. Other failures need any such node. If `stopsReplicas`, everyone
+  /// stalls without a majority.
+  private func stallsOnly(
+    _ queue: QueueResult, stopsReplicas: Bool = false, on affected: (Instant) -> [NodeID]
+  ) -> Bool {
     let stalls = queue.finding(.progress)?.witnesses ?? []
-    guard !stalls.isEmpty else { return !steps.ignored(news, before: .never).isEmpty }
+    guard !stalls.isEmpty else { return !affected(.never).isEmpty }
     return stalls.allSatisfy { stall in
-      let nodes = steps.ignored(news, before: stall.to)
-      let lacksMajority = news == .unsuspend && nodes.count * 2 > plan.cluster.nodes
+      let nodes = affected(stall.to)
+      let lacksMajority = stopsReplicas && nodes.count * 2 > plan.cluster.nodes
       let suspects = [node(of: stall), activeNode(of: queue, before: stall)]
       return lacksMajority || suspects.contains { $0.map(nodes.contains) == true }
     }
@@ -82,10 +70,5 @@ extension BugEvidence {
       }
     }
     return active
-  }
-
-  private func raftFailures(of queue: QueueResult) -> [RaftFailure?] {
-    let whole = run.queues.first { $0.description.id == queue.description.id }
-    return whole?.finding(.stateMachineSafety)?.witnesses.map(\.raftFailure) ?? []
   }
 }

@@ -195,16 +195,10 @@ final class BugEvidence {
     case .divergentCommands: return trace?.hasDivergentCommands == true
     case .divergenceAtFailure: return trace?.divergesAtFailure == true
     case .outdatedAck: return queue.failedByOutdatedAck
-    case .brokenStep(let rule):
-      return trace.map { hasOnlyKnownSteps(queue, breaking: rule, $0.steps) } == true
-    case .harmAfterStep(let rule):
-      return trace.map { hasHarm(queue, after: rule, $0.steps) } == true
-    case .interruptedSnapshot: return trace?.steps.hasInterruptedSnapshot == true
-    case .checkpointBeyondLog: return trace?.steps.hasCheckpointBeyondLog == true
-    case .suspendedPeer: return trace.map { hasIgnored(.unsuspend, in: queue, $0.steps) } == true
-    case .missedNodeUp: return trace.map { hasIgnored(.nodeup, in: queue, $0.steps) } == true
-    case .flushedAck: return trace?.steps.hasFlushedAck == true
-    case .revertedEntry: return trace.map { hasRevertedEntry(queue, $0) } == true
+    case .brokenStep, .harmAfterStep, .interruptedSnapshot, .checkpointBeyondLog, .suspendedPeer,
+      .missedNodeUp, .flushedAck, .revertedEntry, .failedWrite, .divergenceAfterGap,
+      .gapAfterWriterRestart, .failedStart, .restoredTail, .lateDown:
+      return trace.map { showsInSteps(sign, in: queue, $0) } == true
     case .replayedDeliveries, .requeuedBySnapshot, .substitutedDeliveries,
       .resubscribedDuringFailure:
       return accountsForMessages(sign, in: queue, trace)
@@ -288,7 +282,8 @@ final class BugEvidence {
       .starvedOnRemovedReplica, .missedRoutes, .logged, .partitionAtReset, .partitionAfterPause,
       .brokenStep, .harmAfterStep, .interruptedSnapshot, .suspendedPeer, .missedNodeUp,
       .replayedDeliveries, .checkpointBeyondLog, .flushedAck, .revertedEntry, .requeuedBySnapshot,
-      .substitutedDeliveries, .resubscribedDuringFailure:
+      .substitutedDeliveries, .resubscribedDuringFailure, .failedWrite, .failedStart,
+      .gapAfterWriterRestart, .divergenceAfterGap, .restoredTail, .lateDown:
       return false
     }
   }

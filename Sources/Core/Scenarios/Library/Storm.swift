@@ -7,8 +7,9 @@ extension ScenarioLibrary {
     queues: 14
     claim-liveness: true
     deadlines: {drain: 25s}
-    # A small log rolls over during the run, so that replicas also recover from segments.
-    rabbitmq-conf: {raft: {wal_max_size_bytes: 4000000, segment_max_entries: 128}}
+    # The log rolls over during the run, so that replicas recover first without segments, and then
+    # from them.
+    rabbitmq-conf: {raft: {wal_max_size_bytes: 48000000, segment_max_entries: 128}}
     tail: 14s
     steps:
       - {at: 3s, fault: storm}

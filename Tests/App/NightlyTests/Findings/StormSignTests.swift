@@ -111,6 +111,50 @@ import Testing
     #expect(loss.passingOnStall(beside: nil) == nil)
   }
 
+  @Test func aStallIsNotPassedOnToAnEarlierOne() {
+    func stall(at second: Int) -> Witness {
+      Witness(from: .zero + .seconds(second), to: .zero + .seconds(second + 10), text: "")
+    }
+    #expect(BugEvidence.canFollow([stall(at: 25), stall(at: 60)], from: [stall(at: 30)]))
+    #expect(!BugEvidence.canFollow([stall(at: 5), stall(at: 60)], from: [stall(at: 30)]))
+    #expect(!BugEvidence.canFollow([], from: []))
+  }
+
+  @Test func aDivergenceIsHarmOnlyOfAKnownSecondLeaderThatCameFirst() {
+    func isHarm(_ failures: [RaftFailure?], known: Set<RaftFailure>, of rule: RaftFailure) -> Bool {
+      BrokenRules(failures: failures, known: known).showHarm(after: rule)
+    }
+    let (leader, ack) = (RaftFailure.unelectedLeader, RaftFailure.unwrittenAck)
+    #expect(isHarm([leader, nil], known: [leader], of: leader))
+    #expect(!isHarm([leader, nil], known: [], of: leader))
+    #expect(!isHarm([leader], known: [leader], of: leader))
+    #expect(!isHarm([.minorityCommit, leader, nil], known: [leader], of: leader))
+    #expect(!isHarm([leader, .unmatchedAppend, nil], known: [leader], of: leader))
+    #expect(!isHarm([ack, nil], known: [ack], of: ack))
+    #expect(isHarm([ack, .lostCommit, nil], known: [ack], of: ack))
+  }
+
+  @Test func anUnknownBrokenRuleIsNotCoveredByAKnownOne() {
+    let known = BrokenRules(failures: [.unwrittenAck, nil], known: [.unwrittenAck])
+    #expect(known.areKnownButForDivergence)
+    #expect(!known.areKnown(including: .unwrittenAck))
+    let planted = BrokenRules(failures: [.unwrittenAck, .staleVote], known: [.unwrittenAck])
+    #expect(!planted.areKnownButForDivergence)
+    #expect(!planted.areKnown(including: .unwrittenAck))
+  }
+
+  @Test(arguments: [Guarantee.noResurrection, .channelOrder, .linearizableFIFO])
+  func aDivergenceExplainsOnlyDisputedMessages(guarantee: Guarantee) {
+    let causes: [KnownBug.Sign] = [
+      .harmAfterStep(.unelectedLeader), .revertedEntry, .failedWrite, .divergenceAfterGap,
+      .restoredTail,
+    ]
+    for cause in causes {
+      #expect(match(guarantee, signs: [cause, .disputedMessages]).isComplete)
+      #expect(!match(guarantee, signs: [cause]).isComplete)
+    }
+  }
+
   @Test func eachBugThatHasSomeOfTheMessagesIsNamed() {
     let both = match(.noResurrection, signs: [.resubscribedDuringFailure, .requeuedBySnapshot])
     #expect(Set(both.causes.map(\.scenario)) == ["resent-settlement", "deliveries-from-snapshot"])

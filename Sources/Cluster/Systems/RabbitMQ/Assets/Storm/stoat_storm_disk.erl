@@ -4,7 +4,7 @@
 -export([cast/2, cast_batch/2]).
 -export([init/2, delay/2, release/0, flush/0, lose/0, unwritten/0, take_appended/0]).
 
-%% `last` has the highest index that each memory table has sent. Ra may send an entry again.
+%% `last` has the last index that each memory table has sent. Ra may send an entry again, but not in a batch.
 -record(disk, {uid, names, last, line = stoat_storm_line:new(), appended = []}).
 %% `entries` has the {Table, Index, Term} of those that are sent for the first time.
 -record(write, {writer, commands, entries}).
@@ -13,18 +13,20 @@
 
 -spec cast(pid(), term()) -> ok.
 cast(Writer, Command) when element(1, Command) =:= append; element(1, Command) =:= truncate ->
-    cast_batch(Writer, [Command]);
+    write(Writer, [Command], fun({Table, Index, _}, Last) -> Index > maps:get(Table, Last, -1) end);
 cast(Writer, Command) ->
     get(?MODULE) =:= undefined orelse flush(),
     gen_batch_server:cast(Writer, Command).
 
+%% A batch can replace entries that a flush has removed from the same table.
 -spec cast_batch(pid(), [tuple()]) -> ok.
-cast_batch(Writer, Commands) ->
+cast_batch(Writer, Commands) -> write(Writer, Commands, fun(_, _) -> true end).
+
+write(Writer, Commands, IsNew) ->
     case get(?MODULE) of
         undefined -> gen_batch_server:cast_batch(Writer, Commands);
         #disk{last = Last, line = Line, appended = Appended} = Disk ->
-            Entries = [Entry || {Table, Index, _} = Entry <- lists:map(fun entry/1, Commands),
-                                Index > maps:get(Table, Last, -1)],
+            Entries = [Entry || Entry <- lists:map(fun entry/1, Commands), IsNew(Entry, Last)],
             Write = #write{writer = Writer, commands = Commands, entries = Entries},
             Next = case stoat_storm_line:is_open(Line) of
                        true -> send(Write), Line;
@@ -59,11 +61,13 @@ flush() ->
     set(stoat_storm_line:new()).
 
 %% Forgets the backlog, and removes it from the memory tables, from which the next process would
-%% recover it. A repeated entry may be on disk, so a backlog with one is kept.
+%% recover it. A repeated entry may be on disk, so a backlog with one is kept. So is a backlog before a
+%% failed write, whose entries would otherwise outlive the earlier ones.
 -spec lose() -> ok.
 lose() ->
     Writes = writes(),
-    case lists:all(fun(#write{commands = All, entries = New}) -> length(All) =:= length(New) end, Writes) of
+    IsNew = lists:all(fun(#write{commands = All, entries = New}) -> length(All) =:= length(New) end, Writes),
+    case IsNew andalso not has_failed_write() of
         true ->
             [catch ets:delete(Table, Index) || #write{entries = Entries} <- Writes, {Table, Index, _} <- Entries],
             set(stoat_storm_line:new()),
@@ -89,6 +93,11 @@ entry({_, _, Table, Index, Term, _}) -> {Table, Index, Term}.
 raise({Table, Index, _}, Last) when is_map_key(Table, Last) -> Last#{Table := Index};
 raise({Table, Index, _}, Last) ->
     maps:put(Table, Index, maps:filter(fun(Old, _) -> ets:info(Old, size) =/= undefined end, Last)).
+
+%% While the log writer is down, Ra adds entries to a memory table without sending them.
+has_failed_write() ->
+    #disk{uid = Uid, names = #{open_mem_tbls := Tables}, last = Last} = get(?MODULE),
+    lists:any(fun({_, Table}) -> last_index(Table) > maps:get(Table, Last, -1) end, ets:lookup(Tables, Uid)).
 
 last_index(Table) ->
     try lists:max([-1 | ets:select(Table, [{'$1', [], [{element, 1, '$1'}]}])])

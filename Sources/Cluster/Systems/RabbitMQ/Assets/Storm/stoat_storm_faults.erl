@@ -4,8 +4,8 @@
 -export([pause/1, strike/2]).
 -export_type([moment/0]).
 
-%% `timer`, a role that a replica has entered, one of the other MOMENTS, or the start of a transfer.
--type moment() :: atom() | {handover, Successor :: node()}.
+%% `timer`, a role that a replica has entered, one of the other MOMENTS, or the start of a transfer or a snapshot.
+-type moment() :: atom() | {handover, Successor :: node()} | {snapshot_from, Leader :: node()}.
 
 -define(KINDS, [cut, stall, lag, late_votes, busy, slow_disk, suspect, elect, transfer, snapshot, crash, lose_writes,
                 fall_behind]).
@@ -42,11 +42,14 @@ strike(Name, Moment) ->
 %% A leader that is cut off from its successor misses the election.
 kind({handover, Successor}, _) -> {cut, Successor};
 %% Without a delay, a snapshot arrives too fast for anything to interrupt it.
-kind(receive_snapshot, _) -> slow_snapshot;
+kind({snapshot_from, Leader}, _) -> pick([slow_snapshot, {with_transfer, slow_snapshot}, {depose, Leader}]);
+kind(snapshot_chunk, Kinds) -> pick([pick(Kinds) | [crash || lists:member(crash, Kinds)]]);
+%% An election takes milliseconds, so a candidate rarely meets a later one by chance.
+kind(candidate, Kinds) -> pick([rivals, pick(Kinds)]);
 kind(_, Kinds) -> pick(Kinds).
 
 odds(timer, _) -> 1;
-odds(receive_snapshot, #{odds := Odds}) -> Odds;
+odds({snapshot_from, _}, #{odds := Odds}) -> Odds;
 odds({handover, _}, #{kinds := Kinds, odds := Odds}) -> case lists:member(cut, Kinds) of true -> Odds; false -> 0 end;
 odds(Moment, #{moments := Moments, odds := Odds}) ->
     case lists:member(Moment, Moments) of
@@ -84,6 +87,20 @@ inject(Name, slow_snapshot, Time) ->
     Peers = stoat_storm:peers(),
     {Kind, Delay} = pick([{stall, stall}, {lag, rand:uniform(200)}]),
     give(Name, Kind, Peers, {Time, [{node(), {delay, Peer, Delay, Time}} || Peer <- Peers]});
+inject(Name, {with_transfer, Kind}, Time) ->
+    Peers = stoat_storm:peers(),
+    inject(Name, Kind, Time) ++ give(Name, transfer, Peers, {0, [{Peer, {transfer, Peer}} || Peer <- Peers]});
+%% The leader is heard again before it hears the others.
+inject(Name, {depose, Leader}, Time) ->
+    Peers = stoat_storm:peers(),
+    Others = [node() | Peers] -- [Leader],
+    Silence = Time * 3 div 4,
+    Stalls = [[{Other, {delay, Leader, stall, Silence}}, {Leader, {delay, Other, stall, Time}}] || Other <- Others],
+    give(Name, stall, Peers, {Time, lists:append(Stalls)}) ++ give(Name, elect, Peers, elections(Others, Silence));
+inject(Name, rivals, Time) ->
+    Peers = stoat_storm:peers(),
+    Kind = pick([cut, stall, lag, late_votes]),
+    give(Name, Kind, Peers, orders(Kind, Peers, Time)) ++ give(Name, elect, Peers, elections(Peers, Time));
 inject(Name, {cut, Peer}, Time) -> give(Name, cut, [Peer], orders(cut, [Peer], Time));
 inject(Name, Kind, Time) ->
     Peers = case stoat_storm:peers() of [] -> []; All -> pick([All, [pick(All)]]) end,
@@ -115,6 +132,8 @@ orders(transfer, Peers, _) -> {0, [{node(), {transfer, pick([node() | Peers])}}]
 orders(snapshot, Peers, _) -> {0, some(Peers, snapshot)};
 orders(crash, Peers, _) -> {0, pick([[{node(), crash}], some(Peers, crash)])};
 orders(lose_writes, Peers, Time) -> {Time, some(Peers, {lose_writes, Time})}.
+
+elections(Nodes, Time) -> {Time, [{Node, {elections, Time}} || Node <- Nodes]}.
 
 delays(Delay, Peers, Time) ->
     Inward = [{node(), {delay, Peer, Delay, Time}} || Peer <- Peers],

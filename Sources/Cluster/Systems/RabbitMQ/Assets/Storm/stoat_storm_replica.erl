@@ -8,7 +8,7 @@
 -define(TICK, 1000).
 -define(AWAIT_CONDITION, 1500).
 -define(SEND_SNAPSHOT, 3000).
--define(RECEIVE_SNAPSHOT, 2000).
+-define(RECEIVE_SNAPSHOT, 1000).
 -define(SNAPSHOT_RETRY, 500).
 -define(SHORTEST_LIFE, 500).
 
@@ -100,8 +100,10 @@ hurry(#{system_config := System, log_init_args := Log} = Config) ->
             system_config := System#{receive_snapshot_timeout => ?RECEIVE_SNAPSHOT,
                                      snapshot_chunk_size => Pick([300, 700, 1000000])}}.
 
-step(Role, Type, Message, Data) when Role =:= post_init; Role =:= recover ->
-    ra_server_proc:Role(Type, Message, Data);
+step(post_init, Type, Message, Data) -> ra_server_proc:post_init(Type, Message, Data);
+step(recover, Type, Message, Data) ->
+    stoat_storm_steps:recover(server(Data)),
+    ra_server_proc:recover(Type, Message, Data);
 step(Role, Type, Message, Data) ->
     case {stoat_storm_bugs:avoids_message(Role, Message, server(Data)),
           stoat_storm_bugs:postpones(Role, Message, server(Data))} of
@@ -160,6 +162,7 @@ obey({suspect, Time}, _, Data) ->
     [begin later(Time, {trust, Node}), {info, {node_event, Node, down}} end
      || {_, Node} <- [ra_server:leader_id(server(Data))], Node =/= node()];
 obey(elect, Role, _) -> [{cast, election_timeout} || Role =:= follower orelse Role =:= await_condition];
+obey({elections, Time}, _, _) -> [later(rand:uniform(Time), elect) || _ <- [first, second]], [];
 obey({transfer, Node}, _, _) ->
     #replica{name = Name} = get(?MODULE),
     spawn(ra, transfer_leadership, [{Name, node()}, {Name, Node}]),

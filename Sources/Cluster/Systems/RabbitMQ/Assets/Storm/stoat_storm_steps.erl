@@ -2,7 +2,7 @@
 %% Translates each step of a replica for stoat_raft_rules, and writes `step` lines to the trace, in the
 %% format of docs/reference/traces.md. Ordinary replication is too frequent for that: its last steps are
 %% kept in memory, and written when a replica of the queue breaks a rule or crashes.
--export([init/0, resume/2, effect/1, step/5, fault/4, exit/1, write_recent/1, host/1]).
+-export([init/0, resume/2, recover/1, effect/1, step/5, fault/4, exit/1, write_recent/1, host/1]).
 -export([has_partial_snapshot/0, matched/1]).
 -compile({no_auto_import, [exit/1]}).
 
@@ -24,6 +24,15 @@ resume(Name, Uid) ->
                      #steps{uid = Uid} = Steps -> Steps#steps{sent = []};
                      _ -> #steps{name = Name, uid = Uid}
                  end).
+
+%% Notes if the replica starts with a log that has a gap directly after its snapshot.
+-spec recover(map()) -> term().
+recover(#{log := Log}) ->
+    case {ra_log:snapshot_index_term(Log), ra_log:last_index_term(Log)} of
+        {{Snapshot, _}, {Last, _}} when Snapshot < Last ->
+            element(1, ra_log:fetch_term(Snapshot + 1, Log)) =:= undefined andalso write_gap(Snapshot + 1);
+        _ -> ok
+    end.
 
 %% Notes what the current step sends to other replicas.
 -spec effect(term()) -> term().
@@ -63,6 +72,7 @@ exit(Reason) ->
         {shutdown, _} -> ok;
         _ when Reason =:= normal; Reason =:= shutdown -> ok;
         _ ->
+            [write_gap(Snapshot + 1) || {corrupt_log, gap_between_snapshot_and_log_range, {Snapshot, _}} <- [Reason]],
             write(Name, line({crashed, stoat_raft:cause(Reason)})),
             write_recent_everywhere(Name)
     end.
@@ -145,6 +155,7 @@ moments(#{before := Before, received := Received, 'after' := After, sent := Sent
     Changed = fun(Key) -> map_get(Key, Before) =/= map_get(Key, After) end,
     IsResumed = Role =:= await_condition andalso NextRole =:= leader,
     [{handover, Node} || Role =:= leader, NextRole =:= await_condition, {transfer, Node} <- [Received]] ++
+    [{snapshot_from, Node} || Role =:= follower, NextRole =:= receive_snapshot, {snapshot, Node, _, _} <- [Received]] ++
     [Moment || {Moment, true} <-
                    [{NextRole, NextRole =/= Role andalso NextRole =/= follower andalso not IsResumed},
                     {recovered, Received =:= restart},
@@ -186,6 +197,10 @@ is_unreported(Rule, Term, #steps{broken = Reported}) ->
     Terms = proplists:get_all_values(Rule, Reported),
     not lists:member(Term, Terms) andalso length(Terms) < ?MAX_REPORTS_OF_RULE.
 
+write_gap(Index) ->
+    #steps{name = Name, has_partial_snapshot = IsPartial} = get(?MODULE),
+    write(Name, line({gap, Index, IsPartial})).
+
 write_recent_everywhere(Name) ->
     write_recent(Name),
     erpc:multicast(stoat_storm:peers(), ?MODULE, write_recent, [Name]).
@@ -208,6 +223,7 @@ write(Name, {Time, Role, After, Received, Sent, Broken}) ->
 text({append, Node, Term, {Index, PreviousTerm}, Entries, Commit}) ->
     [append, peer(Node), Term, Index, PreviousTerm, length(Entries), Commit];
 text({fault, Kind, Time, Nodes}) -> [fault, "", Kind, Time | lists:map(fun peer/1, Nodes)];
+text({gap, Index, IsPartial}) -> [gap, "", Index | [partial || IsPartial]];
 text({crashed, Cause}) -> [crashed, "", Cause];
 text({Kind, Node, Term, {Index, LastTerm}}) -> [Kind, peer(Node), Term, Index, LastTerm];
 text({Kind, Term}) when is_integer(Term) -> [Kind, "", Term];
