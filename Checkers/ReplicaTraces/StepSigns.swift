@@ -58,15 +58,21 @@ package struct StepSigns {
     }
   }
 
-  /// Whether a follower could not write the entry that a later term has at this index. It then
-  /// waits without an answer.
+  /// Whether a replica did not find an entry, after it had failed to write one.
+  package var hasCrashAfterFailedWrite: Bool {
+    sinceWriterRestarts.contains { own in
+      own.drop { !Self.failsToWrite($0) }
+        .contains { $0.received.kind == .crashed && $0.received.details == ["missing_key"] }
+    }
+  }
+
+  /// Whether a follower could not write the entry that a later term has at this index.
   func hasFailedWrite(on node: NodeID, at index: Int, after term: Int) -> Bool {
     sinceWriterRestarts.joined().contains { step in
       guard step.node == node, step.received.kind == .append, step.term > term,
         let previous = step.received.number(at: 1), let count = step.received.number(at: 3)
       else { return false }
-      return step.role == .follower && step.nextRole == .awaitCondition && step.sent.isEmpty
-        && previous < index && index <= previous &+ count
+      return Self.failsToWrite(step) && previous < index && index <= previous &+ count
     }
   }
 
@@ -107,6 +113,12 @@ package struct StepSigns {
       $0.node == last.node && $0.term == last.term && $0.role == .awaitCondition
         && $0.received.kind == news
     }.compactMap(\.received.peer).uniqued()
+  }
+
+  /// `failed-write`: the replica got entries or a command, and then waited without an answer.
+  private static func failsToWrite(_ step: ReplicaStep) -> Bool {
+    step.role != .awaitCondition && step.nextRole == .awaitCondition && step.sent.isEmpty
+      && [.append, .other].contains(step.received.kind)
   }
 
   /// `unwritten-ack`: the follower had these entries and more, and acked exactly these.

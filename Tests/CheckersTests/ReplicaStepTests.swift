@@ -151,6 +151,14 @@ import Testing
     #expect(try !signs(Self.writerRestart, kill, start, crash).hasFailedStartAfterWriterRestart)
   }
 
+  @Test func aMissingEntryIsKnownOnlyAfterAFailedWrite() throws {
+    let write = "follower await_condition 3 6 3 4 append,n2,3,6,3,1,4 - -"
+    let crash = "follower follower 3 9 3 9 crashed,,missing_key - -"
+    #expect(try signs(Self.writerRestart, write, crash).hasCrashAfterFailedWrite)
+    #expect(try !signs(Self.writerRestart, crash, write).hasCrashAfterFailedWrite)
+    #expect(try !signs(Self.writerRestart, Self.transfer, crash).hasCrashAfterFailedWrite)
+  }
+
   /// n1 has these steps, and applies this entry. The others apply index 2 in term 3.
   private func divergence(_ steps: [String], entry: String) throws -> TraceSigns {
     let traces = ReplicaTraces(of: Story.header.nodes) { node in

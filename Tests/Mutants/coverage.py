@@ -73,9 +73,9 @@ def share(reached: set[Line], among: Iterable[Line]) -> str:
     return f"{len(reached & lines)} of {len(lines)} lines, {len(reached & lines) * 1000 // len(lines) / 10} %"
 
 
-def run_cells(options: argparse.Namespace, broker: BrokerCopy, code: Code, runs: Path) -> set[Line]:
+def run_cells(options: argparse.Namespace, seed: int, broker: BrokerCopy, code: Code, runs: Path) -> set[Line]:
     """Returns the reached lines. Those of each finished cell are stored, and it does not run again."""
-    night = Night(options.stoat, broker.home, options.seed, options.storm)
+    night = Night(options.stoat, broker.home, seed, options.storm)
     directory = night.workspace(runs, "coverage", code.modules)
     reached: set[Line] = set()
     for cell in night.select(["storm"] if options.storm else options.cell):
@@ -119,7 +119,7 @@ def report(options: argparse.Namespace, code: Code, reached: set[Line]) -> None:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("stoat", type=os.path.abspath)
-    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--seed", type=int, nargs="+", default=[1], help="with several, their lines count together")
     cells = parser.add_mutually_exclusive_group()
     cells.add_argument("--cell", nargs="+", default=[], help="only these cells, as in: generated 'failovers*'")
     cells.add_argument("--storm", action="store_true", help="count the lines of ra_server in the cell storm")
@@ -133,7 +133,8 @@ def main() -> int:
     with tempfile.TemporaryDirectory(prefix="coverage-") as scratch:
         broker = BrokerCopy(VERSION, Path(scratch))
         code = Code(broker, ["ra_server"] if options.storm else MODULES)
-        reached = run_cells(options, broker, code, options.runs or Path(scratch, "runs"))
+        runs = options.runs or Path(scratch, "runs")
+        reached = {line for seed in options.seed for line in run_cells(options, seed, broker, code, runs)}
     report(options, code, reached)
     is_enough = len(reached & code.reachable) * 100 >= options.percent * len(code.reachable)
     print(f"{'ok' if is_enough else 'failed'}: reached {share(reached, code.reachable)}")

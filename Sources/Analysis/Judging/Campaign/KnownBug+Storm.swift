@@ -30,7 +30,7 @@ extension KnownBug {
     + forms(of: outdatedAck, breaking: .falseAck)
     + forms(of: flushedAck, breaking: .falseAck, with: [.flushedAck])
     + twoLeaderCrashes + lostCommitCrashes + failedTransfers + missedResendCrashes + [
-      snapshotTail, lateDown,
+      snapshotTail, lateDown, failedWriteCrash,
       snapshotGap, earlyCheckpoint, unwrittenOverwrite, shorterOverwrite, failedWrite, missedResend,
     ]
 
@@ -140,6 +140,9 @@ extension KnownBug {
     links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: true,
     cause: "It compares the leader's next entries with those that it has failed to write.",
     symptoms: ofDivergence, signs: [.failedWrite, .disputedMessages])
+
+  private static let failedWriteCrash = failedWrite.crash(
+    at: "ra_mt:fold", with: "missing_key", signs: [.crashAfterFailedWrite], symptoms: ofLostReplica)
 
   private static let missedResend = KnownBug(
     scenario: "missed-resend",

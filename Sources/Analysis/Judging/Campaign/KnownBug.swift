@@ -82,7 +82,9 @@ package struct KnownBug: Hashable, Sendable {
     case revertedEntry
     /// It applied one after it had failed to write the replacement.
     case failedWrite
-    /// It applied one that it had removed for a snapshot, and that a restart had restored.
+    /// It did not find an entry after any failed write.
+    case crashAfterFailedWrite
+    /// It applied an entry that it had removed for a snapshot, and that a restart had restored.
     case restoredTail
     /// The last reconnection of each stalled node overtook the loss of its channels.
     case lateDown

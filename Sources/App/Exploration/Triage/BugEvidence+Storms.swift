@@ -25,6 +25,7 @@ extension BugEvidence {
     case .failedWrite: trace.divergesAtFailedWrite && rules.areKnownButForDivergence
     case .divergenceAfterGap: trace.divergesAfterGap && rules.areKnownButForDivergence
     case .gapAfterWriterRestart: !steps.gapsAfterWriterRestarts.isEmpty
+    case .crashAfterFailedWrite: steps.hasCrashAfterFailedWrite
     case .failedStart: steps.hasFailedStartAfterWriterRestart
     default: false
     }

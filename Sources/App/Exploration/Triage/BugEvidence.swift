@@ -197,7 +197,7 @@ final class BugEvidence {
     case .outdatedAck: return queue.failedByOutdatedAck
     case .brokenStep, .harmAfterStep, .interruptedSnapshot, .checkpointBeyondLog, .suspendedPeer,
       .missedNodeUp, .flushedAck, .revertedEntry, .failedWrite, .divergenceAfterGap,
-      .gapAfterWriterRestart, .failedStart, .restoredTail, .lateDown:
+      .gapAfterWriterRestart, .failedStart, .restoredTail, .lateDown, .crashAfterFailedWrite:
       return trace.map { showsInSteps(sign, in: queue, $0) } == true
     case .replayedDeliveries, .requeuedBySnapshot, .substitutedDeliveries,
       .resubscribedDuringFailure:
@@ -283,7 +283,7 @@ final class BugEvidence {
       .brokenStep, .harmAfterStep, .interruptedSnapshot, .suspendedPeer, .missedNodeUp,
       .replayedDeliveries, .checkpointBeyondLog, .flushedAck, .revertedEntry, .requeuedBySnapshot,
       .substitutedDeliveries, .resubscribedDuringFailure, .failedWrite, .failedStart,
-      .gapAfterWriterRestart, .divergenceAfterGap, .restoredTail, .lateDown:
+      .gapAfterWriterRestart, .divergenceAfterGap, .restoredTail, .lateDown, .crashAfterFailedWrite:
       return false
     }
   }

@@ -10,6 +10,9 @@ extension ScenarioLibrary {
     # The log rolls over during the run, so that replicas recover first without segments, and then
     # from them.
     rabbitmq-conf: {raft: {wal_max_size_bytes: 48000000, segment_max_entries: 128}}
+    # From 4.3 on, quorum queues have their own setting.
+    advanced-config: |
+      [{rabbit, [{quorum_wal_max_size_bytes, 48000000}]}].
     tail: 14s
     steps:
       - {at: 3s, fault: storm}

@@ -8,7 +8,7 @@
 -define(TICK, 1000).
 -define(AWAIT_CONDITION, 1500).
 -define(SEND_SNAPSHOT, 3000).
--define(RECEIVE_SNAPSHOT, 1000).
+-define(RECEIVE_SNAPSHOT, 1500).
 -define(SNAPSHOT_RETRY, 500).
 -define(SHORTEST_LIFE, 500).
 
