@@ -58,11 +58,14 @@ package struct StepSigns {
     }
   }
 
-  /// Whether a replica did not find an entry, after it had failed to write one.
+  /// Whether a replica crashed on the contents of its mem tables, after it had failed to write one.
   package var hasCrashAfterFailedWrite: Bool {
-    sinceWriterRestarts.contains { own in
+    let reasons = ["missing_key", "unwrap", "unexpected_sparse_stage", "unexpected_sparse_insert"]
+    return sinceWriterRestarts.contains { own in
       own.drop { !Self.failsToWrite($0) }
-        .contains { $0.received.kind == .crashed && $0.received.details == ["missing_key"] }
+        .contains {
+          $0.received.kind == .crashed && $0.received.details.contains(where: reasons.contains)
+        }
     }
   }
 

@@ -21,6 +21,7 @@ bugs() ->
      {"unwritten-overwrite-shorter", fun shorter_overwrite/1},
      {"failed-write", fun failed_write/1},
      {"failed-write-start", fun failed_write_start/1},
+     {"failed-write-table", fun failed_write_table/1},
      {"missed-resend", fun(Mode) -> missed_resend(next_segment, Mode) end},
      {"missed-resend-same-segment", fun(Mode) -> missed_resend(same_segment, Mode) end},
      {"missed-resend-first-segment", fun(Mode) -> missed_resend(first_segment, Mode) end},
@@ -185,6 +186,37 @@ failed_write_start(Mode) ->
     case await(fun() -> applied(b) =:= [2, 3] end, 5000) of
         true -> no_bug;
         false -> {bug, "b does not start again"}
+    end.
+
+%% A follower opens a mem table for entries that it then fails to write, and takes it for its latest after a restart.
+%% In the control, the log writer is back before the entries arrive.
+-spec failed_write_table(mode()) -> verdict().
+failed_write_table(Mode) ->
+    write_uncommitted(lists:seq(1, 5)),
+    elect_b_without_a([]),
+    publish(b, lists:seq(101, 110)),
+    kill_log_writer(a),
+    Mode =:= control andalso restart_log_writer(a),
+    ok = sys:resume(a),
+    publish(b, [111]),
+    timer:sleep(1000),
+
+    %% The writer's recovery flushes the old table, which a then uses for the next attempt.
+    ok = sys:suspend(b),
+    Mode =:= bug andalso restart_log_writer(a),
+    finish_flush(a),
+    ok = sys:resume(b),
+    publish(b, lists:seq(112, 120)),
+    true = await(fun() -> applied(a) =:= lists:seq(101, 120) end, 2 * ?STEP_TIMEOUT),
+    await_written(a),
+    roll_over(a),
+    finish_flush(a),
+    stop_replica(a),
+    restart_replica(a),
+    publish(b, [121]),
+    case await(fun() -> applied(a) =:= lists:seq(101, 121) end, 10000) of
+        true -> no_bug;
+        false -> {bug, io_lib:format("a does not follow again, and is ~w", [applied(a)])}
     end.
 
 %% A follower never writes the entries after its snapshot, if its log writer crashes with them in its mailbox and the

@@ -29,8 +29,9 @@ extension KnownBug {
     + forms(of: unverifiedAck, breaking: .unverifiedAck)
     + forms(of: outdatedAck, breaking: .falseAck)
     + forms(of: flushedAck, breaking: .falseAck, with: [.flushedAck])
-    + twoLeaderCrashes + lostCommitCrashes + failedTransfers + missedResendCrashes + [
-      snapshotTail, lateDown, failedWriteCrash,
+    + twoLeaderCrashes + lostCommitCrashes + failedTransfers + missedResendCrashes
+    + failedWriteCrashes + [
+      snapshotTail, lateDown,
       snapshotGap, earlyCheckpoint, unwrittenOverwrite, shorterOverwrite, failedWrite, missedResend,
     ]
 
@@ -141,8 +142,14 @@ extension KnownBug {
     cause: "It compares the leader's next entries with those that it has failed to write.",
     symptoms: ofDivergence, signs: [.failedWrite, .disputedMessages])
 
-  private static let failedWriteCrash = failedWrite.crash(
-    at: "ra_mt:fold", with: "missing_key", signs: [.crashAfterFailedWrite], symptoms: ofLostReplica)
+  private static let failedWriteCrashes = [
+    ("ra_mt:fold", "missing_key"), ("ra_lib:unwrap", "unwrap"),
+    ("ra_mt:stage", "unexpected_sparse"),
+    ("ra_server_proc:handle_leader", "unexpected_sparse"),
+  ].map { site, reason in
+    failedWrite.crash(
+      at: site, with: reason, signs: [.crashAfterFailedWrite], symptoms: ofLostReplica)
+  }
 
   private static let missedResend = KnownBug(
     scenario: "missed-resend",

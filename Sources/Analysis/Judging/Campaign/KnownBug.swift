@@ -82,7 +82,7 @@ package struct KnownBug: Hashable, Sendable {
     case revertedEntry
     /// It applied one after it had failed to write the replacement.
     case failedWrite
-    /// It did not find an entry after any failed write.
+    /// It crashed on the contents of its mem tables after any failed write.
     case crashAfterFailedWrite
     /// It applied an entry that it had removed for a snapshot, and that a restart had restored.
     case restoredTail

@@ -4,7 +4,7 @@
 -export([pause/1, strike/2]).
 -export_type([moment/0]).
 
-%% `timer`, a role that a replica has entered, one of the other MOMENTS, or the start of a transfer or a snapshot.
+%% `timer`, `gap`, a role that a replica has entered, one of the other MOMENTS, or the start of a transfer or snapshot.
 -type moment() :: atom() | {handover, Successor :: node()} | {snapshot_from, Leader :: node()}.
 
 -define(KINDS, [cut, stall, lag, late_votes, busy, slow_disk, suspect, elect, transfer, snapshot, crash, lose_writes,
@@ -44,6 +44,8 @@ kind({handover, Successor}, _) -> {cut, Successor};
 %% Without a delay, a snapshot arrives too fast for anything to interrupt it.
 kind({snapshot_from, Leader}, _) -> pick([slow_snapshot, {with_transfer, slow_snapshot}, {depose, Leader}]);
 kind(snapshot_chunk, Kinds) -> pick([pick(Kinds) | [crash || lists:member(crash, Kinds)]]);
+%% An empty log has got the first live entries of a snapshot.
+kind(gap, _) -> crash;
 %% An election takes milliseconds, so a candidate rarely meets a later one by chance.
 kind(candidate, Kinds) -> pick([rivals, pick(Kinds)]);
 kind(_, Kinds) -> pick(Kinds).
@@ -51,6 +53,7 @@ kind(_, Kinds) -> pick(Kinds).
 odds(timer, _) -> 1;
 odds({snapshot_from, _}, #{odds := Odds}) -> Odds;
 odds({handover, _}, #{kinds := Kinds, odds := Odds}) -> case lists:member(cut, Kinds) of true -> Odds; false -> 0 end;
+odds(gap, #{kinds := Kinds, odds := Odds}) -> case Kinds -- [crash, lose_writes] of Kinds -> 0; _ -> Odds end;
 odds(Moment, #{moments := Moments, odds := Odds}) ->
     case lists:member(Moment, Moments) of
         false -> 0;
@@ -67,7 +70,7 @@ weather(Name) ->
             Episode = Time div ?EPISODE,
             %% The queues of a node share its log writer, so the storm draws that kind for all of them.
             #{kinds => [Kind || Kind <- ?KINDS, Draw(Kind, [true, false])] ++
-                  [restart_writer || erlang:phash2(Seed, 2) =:= 0, not stoat_storm_bugs:avoids_writer_restart()],
+                  [restart_writer || erlang:phash2(Seed, 3) =:= 0, not stoat_storm_bugs:avoids_writer_restart()],
               moments => [Moment || Moment <- ?MOMENTS, Draw({Episode, Moment}, [true, false])],
               pause => Draw({Episode, pause}, [250, 500, 1000]),
               odds => Draw({Episode, odds}, [0.3, 0.7]),

@@ -164,6 +164,8 @@ moments(#{before := Before, received := Received, 'after' := After, sent := Sent
                     {truncated, NextIndex < Index orelse lists:any(fun({I, _}) -> I =< Index end, Appended)},
                     {snapshot_taken, Changed(snapshot)},
                     {snapshot_chunk, Role =:= receive_snapshot andalso lists:keymember(snapshot_ack, 1, Sent)},
+                    {gap, NextRole =:= receive_snapshot andalso NextIndex > Index + 1 andalso
+                          map_get(snapshot, Before) =:= {Index, Term}},
                     {new_term_entry, NextTerm > Term},
                     {committed, NextRole =:= leader andalso Changed(commit)},
                     {appended, NextIndex > Index}]].
