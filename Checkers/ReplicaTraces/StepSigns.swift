@@ -38,7 +38,7 @@ package struct StepSigns {
 
   /// Whether a replica started with a gap in its log, after it had received part of a snapshot.
   package var hasInterruptedSnapshot: Bool {
-    steps.contains { $0.received.kind == .gap && $0.received.details.contains("partial") }
+    steps.contains(where: Self.isSnapshotGap)
   }
 
   /// The first index of each other such gap that a replica found after its log writer's restart.
@@ -61,7 +61,7 @@ package struct StepSigns {
   /// Whether a replica crashed on the contents of its mem tables, after it had failed to write one.
   package var hasCrashAfterFailedWrite: Bool {
     let reasons = ["missing_key", "unwrap", "unexpected_sparse_stage", "unexpected_sparse_insert"]
-    return sinceWriterRestarts.contains { own in
+    return withWriterRestarts.contains { own in
       own.drop { !Self.failsToWrite($0) }
         .contains {
           $0.received.kind == .crashed && $0.received.details.contains(where: reasons.contains)
@@ -71,7 +71,7 @@ package struct StepSigns {
 
   /// Whether a follower could not write the entry that a later term has at this index.
   func hasFailedWrite(on node: NodeID, at index: Int, after term: Int) -> Bool {
-    sinceWriterRestarts.joined().contains { step in
+    withWriterRestarts.joined().contains { step in
       guard step.node == node, step.received.kind == .append, step.term > term,
         let previous = step.received.number(at: 1), let count = step.received.number(at: 3)
       else { return false }
@@ -90,6 +90,23 @@ package struct StepSigns {
       return start.commitIndex < index && index < start.lastIndex
         && step.received.number(at: 1).map { start.lastIndex <= $0 } == true
     }
+  }
+
+  /// The first index of each gap that part of a snapshot left, and that the replica then kept.
+  var keptSnapshotGaps: [Int] {
+    steps.grouped(by: \.node).flatMap { own in
+      zip(own, own.dropFirst()).compactMap { gap, start in
+        guard Self.isSnapshotGap(gap), start.received.kind == .restart,
+          let index = gap.received.number(at: 0)
+        else { return nil }
+        return index < start.lastIndex ? index : nil
+      }
+    }
+  }
+
+  /// The steps of each replica whose log writer restarted. A write can fail before it learns that.
+  private var withWriterRestarts: [[ReplicaStep]] {
+    steps.grouped(by: \.node).filter { $0.contains { $0.received.fault == .restartWriter } }
   }
 
   /// The steps of each replica, from the first restart of its log writer.
@@ -116,6 +133,10 @@ package struct StepSigns {
       $0.node == last.node && $0.term == last.term && $0.role == .awaitCondition
         && $0.received.kind == news
     }.compactMap(\.received.peer).uniqued()
+  }
+
+  private static func isSnapshotGap(_ step: ReplicaStep) -> Bool {
+    step.received.kind == .gap && step.received.details.contains("partial")
   }
 
   /// `failed-write`: the replica got entries or a command, and then waited without an answer.

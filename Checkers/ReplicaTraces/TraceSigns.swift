@@ -88,9 +88,11 @@ package struct TraceSigns {
     eachOutdatedEntry { steps.hasFailedWrite(on: $0.node, at: $0.index, after: $0.term) }
   }
 
-  /// Likewise, after a restart had undone its removal for a snapshot.
-  package var divergesAtRestoredTail: Bool {
+  /// Likewise, after a restart had undone its removal for a snapshot. Or the states first differ
+  /// after the gap before the live entries of such a snapshot.
+  package var divergesAtPartialSnapshot: Bool {
     eachOutdatedEntry { steps.hasRestoredTail(on: $0.node, at: $0.index) }
+      || statesDiffer(after: steps.keptSnapshotGaps)
   }
 
   private func eachOutdatedEntry(_ holds: (AppliedEntry) -> Bool) -> Bool {
@@ -122,9 +124,11 @@ package struct TraceSigns {
 
   /// Whether the states first differ after entries that a replica lacked since a restart of its
   /// log writer.
-  package var divergesAfterGap: Bool {
+  package var divergesAfterGap: Bool { statesDiffer(after: steps.gapsAfterWriterRestarts) }
+
+  private func statesDiffer(after gaps: [Int]) -> Bool {
     guard let divergence, !divergence.isOfCommands else { return false }
-    return steps.gapsAfterWriterRestarts.contains { $0 <= divergence.index }
+    return gaps.contains { $0 <= divergence.index }
   }
 
   /// Those of these messages that an ack removed, each with every node whose log had an entry of an

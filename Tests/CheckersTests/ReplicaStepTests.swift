@@ -155,6 +155,8 @@ import Testing
     let write = "follower await_condition 3 6 3 4 append,n2,3,6,3,1,4 - -"
     let crash = "follower follower 3 9 3 9 crashed,,missing_key - -"
     #expect(try signs(Self.writerRestart, write, crash).hasCrashAfterFailedWrite)
+    #expect(try signs(write, Self.writerRestart, crash).hasCrashAfterFailedWrite)
+    #expect(try !signs(write, crash).hasCrashAfterFailedWrite)
     #expect(try !signs(Self.writerRestart, crash, write).hasCrashAfterFailedWrite)
     #expect(try !signs(Self.writerRestart, Self.transfer, crash).hasCrashAfterFailedWrite)
   }
@@ -199,8 +201,21 @@ import Testing
       "recovered follower 3 \(log) restart - -",
     ]
     let entry = "other 0 2 2 0 2 0 - {purge}"
-    #expect(try divergence(steps, entry: entry).divergesAtRestoredTail == isKnown)
-    #expect(try !divergence(steps.reversed(), entry: entry).divergesAtRestoredTail)
+    #expect(try divergence(steps, entry: entry).divergesAtPartialSnapshot == isKnown)
+    #expect(try !divergence(steps.reversed(), entry: entry).divergesAtPartialSnapshot)
+  }
+
+  @Test(arguments: [
+    ("1,partial", 5, true), ("1,partial", 0, false), ("1", 5, false), ("3,partial", 5, false),
+  ])
+  func aSnapshotsGapExplainsLaterStatesOnlyIfTheLogKeepsIt(gap: String, last: Int, isKnown: Bool)
+    throws
+  {
+    let steps = [
+      "recover recover 0 0 0 0 gap,,\(gap) - -", "recovered follower 3 \(last) 3 0 restart - -",
+    ]
+    let signs = try divergence(steps, entry: "other 0 2 3 0 3 9 - {noop,8}")
+    #expect(signs.divergesAtPartialSnapshot == isKnown)
   }
 
   @Test(

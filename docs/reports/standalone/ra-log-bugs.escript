@@ -28,7 +28,8 @@ bugs() ->
      {"crash-without-log-writer", fun leader_without_log_writer/1},
      {"crash-without-log-writer-follower", fun follower_without_log_writer/1},
      {"snapshot-overwrite", fun snapshot_overwrite/1},
-     {"snapshot-tail", fun snapshot_tail/1}].
+     {"snapshot-tail", fun snapshot_tail/1},
+     {"snapshot-tail-skip", fun snapshot_skip/1}].
 
 %%% The bugs
 
@@ -335,6 +336,30 @@ snapshot_tail(Mode) ->
     ok = restart_replica(c),
     ok = ra:trigger_election(id(b)),
     _ = read(b),
+    interrupt_snapshot(Mode),
+    stop_node(a),
+    ok = restart_node(a),
+    divergence(111).
+
+%% If it has a segment and no later entries, it skips the entries before the live ones instead.
+-spec snapshot_skip(mode()) -> verdict().
+snapshot_skip(Mode) ->
+    publish(a, [1]),
+    snapshot(),
+    await_written(a),
+    roll_over(a),
+    finish_flush(a),
+    stop_replica(a),
+    ok = ra:trigger_election(id(b)),
+    {ok, ok, _} = ra:process_command(id(b), purge, ?STEP_TIMEOUT),
+    leader_term(b) =:= none andalso transfer_leadership(c, b),
+    interrupt_snapshot(Mode),
+    ok = restart_replica(a),
+    divergence(111).
+
+%% The leader b sends a snapshot with 101 to 110 to the stopped replica a, which stops again.
+-spec interrupt_snapshot(mode()) -> ok.
+interrupt_snapshot(Mode) ->
     publish(b, lists:seq(101, 109)),
     {ok, Index, _} = ra:process_command(id(b), {snapshot, 110}),
     wait_until(fun() -> metric(b, snapshot_index) =:= Index end),
@@ -348,13 +373,10 @@ snapshot_tail(Mode) ->
     stop_replica(a),
     ok = sys:resume(log_writer(a)),
     await_log_writer(a),
-    stop_node(a),
 
     %% In this term, b would send the snapshot again. In a later one, it believes the end of a's log.
     transfer_leadership(b, c),
-    transfer_leadership(c, b),
-    ok = restart_node(a),
-    divergence(111).
+    transfer_leadership(c, b).
 
 %%% Uncommitted entries
 

@@ -5,7 +5,7 @@ import Operations
 extension KnownBug {
   /// Bugs of Ra that storms found. Each has a script in docs/reports.
   static let foundByStorms: [KnownBug] =
-    withSignsInSteps.map { bug in
+    (withSignsInSteps + withSignsInSteps.compactMap(\.divergenceAlone)).map { bug in
       var bug = bug
       bug.conditions.append(.fault(.storm))
       return bug
@@ -168,10 +168,10 @@ extension KnownBug {
 
   private static let snapshotTail = KnownBug(
     scenario: "snapshot-tail",
-    title: "A replica applies uncommitted entries if it stops while it receives a snapshot",
+    title: "A replica diverges if it stops while it receives a snapshot",
     links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: true,
-    cause: "At its start, it joins the entries that it had removed to the snapshot's live ones.",
-    symptoms: ofDivergence, signs: [.restoredTail, .disputedMessages])
+    cause: "At its start, it joins its old log to the snapshot's live ones.",
+    symptoms: ofDivergence, signs: [.partialSnapshot, .disputedMessages])
 
   private static let lateDown = KnownBug(
     scenario: "late-down",
@@ -216,6 +216,14 @@ extension KnownBug {
     cause: "A segment has both entries, and the channel's search can find the old one.",
     symptoms: [.atLeastOnce, .flaggedRedelivery, .noResurrection, .channelOrder],
     signs: [.substitutedDeliveries])
+
+  /// The same bug where others have caused the wrong messages.
+  private var divergenceAlone: KnownBug? {
+    guard signs.contains(.disputedMessages) else { return nil }
+    var bug = self
+    (bug.symptoms, bug.signs) = ([.stateMachineSafety], signs.filter { $0 != .disputedMessages })
+    return bug
+  }
 
   /// The same bug where it makes a replica crash.
   private func crash(

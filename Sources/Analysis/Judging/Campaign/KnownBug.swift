@@ -84,8 +84,8 @@ package struct KnownBug: Hashable, Sendable {
     case failedWrite
     /// It crashed on the contents of its mem tables after any failed write.
     case crashAfterFailedWrite
-    /// It applied an entry that it had removed for a snapshot, and that a restart had restored.
-    case restoredTail
+    /// The replicas diverge at what one kept of an interrupted snapshot, or of its log before that.
+    case partialSnapshot
     /// The last reconnection of each stalled node overtook the loss of its channels.
     case lateDown
     /// After its log writer had restarted, a replica did not find an entry at its start.
@@ -267,7 +267,7 @@ package struct KnownBug: Hashable, Sendable {
   /// What it may also violate: replicas that diverge disagree about who holds which message, and a
   /// queue that loses messages is not linearizable.
   package var consequences: [Guarantee] {
-    if isOnlyBrokenStep { return [] }
+    if isOnlyInTraces { return [] }
     let ofLoss: [Guarantee] = [
       .linearizableFIFO, .linearizableBag, .exactlyOnceEffect, .deadLetters,
     ]
@@ -282,7 +282,7 @@ package struct KnownBug: Hashable, Sendable {
 
   /// Whether it can stop a replica or the cluster, or make replicas diverge, and so stall anyone.
   package var canBreakQueue: Bool {
-    if isOnlyBrokenStep { return false }
+    if isOnlyInTraces { return false }
     return crashSite != nil || conditions.contains(.fault(.powerLoss)) && queueType == .stream
       || symptoms.contains { [.stateMachineSafety, .replicasAgree, .clusterRecovers].contains($0) }
       || signs.contains(.state(.missingReplica)) || signs.contains(.downSinceMaintenance)
@@ -296,9 +296,9 @@ package struct KnownBug: Hashable, Sendable {
     return signs.contains(where: shared.contains)
   }
 
-  /// A broken step explains nothing else, unless the replicas show its harm.
-  private var isOnlyBrokenStep: Bool {
-    signs.contains { if case .brokenStep = $0 { true } else { false } }
+  /// A failure in a storm's traces explains nothing else, unless the replicas dispute the messages.
+  private var isOnlyInTraces: Bool {
+    conditions.contains(.fault(.storm)) && symptoms == [.stateMachineSafety]
   }
 
   /// Its client connects again, and the queue takes back what the channel held.

@@ -18,7 +18,7 @@ extension BugEvidence {
       stallsOnly(queue, stopsReplicas: true) { steps.ignored(.unsuspend, before: $0) }
     case .missedNodeUp: stallsOnly(queue) { steps.ignored(.nodeup, before: $0) }
     case .lateDown: stallsOnly(queue, on: trace.nodesWithLateDowns)
-    case .restoredTail: trace.divergesAtRestoredTail && rules.areKnownButForDivergence
+    case .partialSnapshot: trace.divergesAtPartialSnapshot && rules.areKnownButForDivergence
     case .flushedAck: steps.hasFlushedAck
     case .revertedEntry:
       trace.revertedReplica.map(steps.hasWriterRestart) == true && rules.areKnownButForDivergence

@@ -197,7 +197,7 @@ final class BugEvidence {
     case .outdatedAck: return queue.failedByOutdatedAck
     case .brokenStep, .harmAfterStep, .interruptedSnapshot, .checkpointBeyondLog, .suspendedPeer,
       .missedNodeUp, .flushedAck, .revertedEntry, .failedWrite, .divergenceAfterGap,
-      .gapAfterWriterRestart, .failedStart, .restoredTail, .lateDown, .crashAfterFailedWrite:
+      .gapAfterWriterRestart, .failedStart, .partialSnapshot, .lateDown, .crashAfterFailedWrite:
       return trace.map { showsInSteps(sign, in: queue, $0) } == true
     case .replayedDeliveries, .requeuedBySnapshot, .substitutedDeliveries,
       .resubscribedDuringFailure:
@@ -283,7 +283,8 @@ final class BugEvidence {
       .brokenStep, .harmAfterStep, .interruptedSnapshot, .suspendedPeer, .missedNodeUp,
       .replayedDeliveries, .checkpointBeyondLog, .flushedAck, .revertedEntry, .requeuedBySnapshot,
       .substitutedDeliveries, .resubscribedDuringFailure, .failedWrite, .failedStart,
-      .gapAfterWriterRestart, .divergenceAfterGap, .restoredTail, .lateDown, .crashAfterFailedWrite:
+      .gapAfterWriterRestart, .divergenceAfterGap, .partialSnapshot, .lateDown,
+      .crashAfterFailedWrite:
       return false
     }
   }

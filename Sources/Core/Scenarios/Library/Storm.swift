@@ -3,8 +3,12 @@ extension ScenarioLibrary {
   static let storm = """
     name: storm
     summary: Four storms of faults inside each quorum queue, with calm periods between them.
-    workload: generated
-    queues: 14
+    groups:
+    \(String(repeating: "  - {types: quorum, workload: generated}\n", count: 12))\
+      # Generated queues are rarely empty, and only an empty queue has an empty log.
+      - types: quorum
+        queues: 6
+        workload: {name: queue, set: {publish-interval: 200ms, consumers-per-node: 1}}
     claim-liveness: true
     deadlines: {drain: 25s}
     # The log rolls over during the run, so that replicas recover first without segments, and then

@@ -147,11 +147,13 @@ import Testing
   func aDivergenceExplainsOnlyDisputedMessages(guarantee: Guarantee) {
     let causes: [KnownBug.Sign] = [
       .harmAfterStep(.unelectedLeader), .revertedEntry, .failedWrite, .divergenceAfterGap,
-      .restoredTail,
+      .partialSnapshot,
     ]
     for cause in causes {
       #expect(match(guarantee, signs: [cause, .disputedMessages]).isComplete)
       #expect(!match(guarantee, signs: [cause]).isComplete)
+      #expect(!match(.progress, signs: [cause]).isComplete)
+      #expect(match(.stateMachineSafety, signs: [cause]).isComplete)
     }
   }
 

@@ -2,7 +2,8 @@
 %% A node's part of the storm: what the controller calls, and what outlives a replica's process.
 %% docs/reference/storm.md says why a real cluster can have each fault.
 -export([prepare/0, adopt/2, start/2, collect/0]).
--export([names/0, queue/1, current/0, peers/0, avoids/1, note/4, cut/3, cut_until/2, keep/2, take/1, now/0]).
+-export([names/0, queue/1, current/0, is_first/0, peers/0, avoids/1, note/4, cut/3, cut_until/2]).
+-export([keep/2, take/1, now/0]).
 -compile({no_auto_import, [now/0]}).
 
 -type name() :: atom().
@@ -41,7 +42,8 @@ start(Seed, Length) ->
     case current() of
         none ->
             ets:delete_all_objects(?FAULTS),
-            ets:insert(?MODULE, {storm, #{seed => Seed, start => now(), length => Length}}),
+            IsFirst = not ets:member(?MODULE, storm),
+            ets:insert(?MODULE, {storm, #{seed => Seed, start => now(), length => Length, is_first => IsFirst}}),
             ?MODULE ! find_peers,
             [];
         _ -> "busy"
@@ -81,6 +83,10 @@ current() ->
             {Seed, Now - Start, Start + Length - Now};
         _ -> none
     end.
+
+%% Whether the current storm is the first since this node booted.
+-spec is_first() -> boolean().
+is_first() -> map_get(is_first, ets:lookup_element(?MODULE, storm, 2)).
 
 %% The other nodes that take part. One that reboots takes part again in the next storm.
 -spec peers() -> [node()].

@@ -5,9 +5,11 @@
 -export([init/2, delay/2, release/0, flush/0, lose/0, unwritten/0, take_appended/0]).
 
 %% `last` has the last index that each memory table has sent. Ra may send an entry again, but not in a batch.
--record(disk, {uid, names, last, line = stoat_storm_line:new(), appended = []}).
-%% `entries` has the {Table, Index, Term} of those that are sent for the first time.
--record(write, {writer, commands, entries}).
+%% `terms` has the highest index that any table has sent in each term.
+-record(disk, {uid, names, last, terms, line = stoat_storm_line:new(), appended = []}).
+%% `entries` has the {Table, Index, Term} of those that their table sends for the first time. `unwritten` has the
+%% indexes of those among them that the replica has not had before a truncation either.
+-record(write, {writer, commands, entries, unwritten}).
 
 %%% What Ra calls instead of the functions of gen_batch_server
 
@@ -25,14 +27,16 @@ cast_batch(Writer, Commands) -> write(Writer, Commands, fun(_, _) -> true end).
 write(Writer, Commands, IsNew) ->
     case get(?MODULE) of
         undefined -> gen_batch_server:cast_batch(Writer, Commands);
-        #disk{last = Last, line = Line, appended = Appended} = Disk ->
+        #disk{last = Last, terms = Terms, line = Line, appended = Appended} = Disk ->
             Entries = [Entry || Entry <- lists:map(fun entry/1, Commands), IsNew(Entry, Last)],
-            Write = #write{writer = Writer, commands = Commands, entries = Entries},
+            Unwritten = [Index || {_, Index, Term} <- Entries, Index > maps:get(Term, Terms, -1)],
+            Write = #write{writer = Writer, commands = Commands, entries = Entries, unwritten = Unwritten},
             Next = case stoat_storm_line:is_open(Line) of
                        true -> send(Write), Line;
                        false -> stoat_storm_line:add(Write, release_writes, Line)
                    end,
             put(?MODULE, Disk#disk{last = lists:foldl(fun raise/2, Last, Entries), line = Next,
+                                   terms = lists:foldl(fun raise_term/2, Terms, Entries),
                                    appended = lists:reverse(Entries, Appended)}),
             ok
     end.
@@ -42,7 +46,8 @@ write(Writer, Commands, IsNew) ->
 -spec init(binary(), map()) -> ok.
 init(Uid, #{open_mem_tbls := Tables} = Names) ->
     Last = [{Table, last_index(Table)} || {_, Table} <- ets:lookup(Tables, Uid)],
-    put(?MODULE, #disk{uid = Uid, names = Names, last = maps:from_list(Last)}),
+    Terms = lists:foldl(fun raise_term/2, #{}, [Entry || {Table, _} <- Last, Entry <- entries(Table)]),
+    put(?MODULE, #disk{uid = Uid, names = Names, last = maps:from_list(Last), terms = Terms}),
     ok.
 
 -spec delay(stoat_storm_line:delay(), pos_integer()) -> ok.
@@ -75,9 +80,9 @@ lose() ->
         false -> flush()
     end.
 
-%% The indexes in the backlog.
+%% The indexes that only the backlog has.
 -spec unwritten() -> [non_neg_integer()].
-unwritten() -> [Index || #write{entries = Entries} <- writes(), {_, Index, _} <- Entries].
+unwritten() -> [Index || #write{unwritten = Indexes} <- writes(), Index <- Indexes].
 
 %% The {Index, Term} of the entries that were appended since the last call, in order.
 -spec take_appended() -> [{non_neg_integer(), non_neg_integer()}].
@@ -99,9 +104,13 @@ has_failed_write() ->
     #disk{uid = Uid, names = #{open_mem_tbls := Tables}, last = Last} = get(?MODULE),
     lists:any(fun({_, Table}) -> last_index(Table) > maps:get(Table, Last, -1) end, ets:lookup(Tables, Uid)).
 
-last_index(Table) ->
-    try lists:max([-1 | ets:select(Table, [{'$1', [], [{element, 1, '$1'}]}])])
-    catch error:badarg -> -1
+raise_term({_, Index, Term}, Terms) -> Terms#{Term => max(Index, maps:get(Term, Terms, -1))}.
+
+last_index(Table) -> lists:max([-1 | [Index || {_, Index, _} <- entries(Table)]]).
+
+entries(Table) ->
+    try [{Table, Index, Term} || [Index, Term] <- ets:match(Table, {'$1', '$2', '_'})]
+    catch error:badarg -> []
     end.
 
 %% Ra 2 opens a further table only to write to it, so a boot finds no empty one. Ra 3 also opens one after

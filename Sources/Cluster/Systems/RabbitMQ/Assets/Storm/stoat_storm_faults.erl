@@ -4,7 +4,8 @@
 -export([pause/1, strike/2]).
 -export_type([moment/0]).
 
-%% `timer`, `gap`, a role that a replica has entered, one of the other MOMENTS, or the start of a transfer or snapshot.
+%% `timer`, `drained`, `gap`, a role that a replica has entered, one of the other MOMENTS, or the start of a transfer
+%% or a snapshot.
 -type moment() :: atom() | {handover, Successor :: node()} | {snapshot_from, Leader :: node()}.
 
 -define(KINDS, [cut, stall, lag, late_votes, busy, slow_disk, suspect, elect, transfer, snapshot, crash, lose_writes,
@@ -15,6 +16,8 @@
 %% In milliseconds. No fault reaches into the lull at the end of an episode, in which the queue can work.
 -define(EPISODE, 6000).
 -define(LULL, 900).
+%% Later in a storm, a queue is rarely empty.
+-define(OPENING, 2000).
 -define(SHORTEST, 20).
 -define(LONGEST_WRITER_RESTART, 200).
 
@@ -44,7 +47,8 @@ kind({handover, Successor}, _) -> {cut, Successor};
 %% Without a delay, a snapshot arrives too fast for anything to interrupt it.
 kind({snapshot_from, Leader}, _) -> pick([slow_snapshot, {with_transfer, slow_snapshot}, {depose, Leader}]);
 kind(snapshot_chunk, Kinds) -> pick([pick(Kinds) | [crash || lists:member(crash, Kinds)]]);
-%% An empty log has got the first live entries of a snapshot.
+%% A snapshot of an empty queue leaves an empty log, in which the next snapshot's live entries make a gap.
+kind(drained, _) -> fall_behind;
 kind(gap, _) -> crash;
 %% An election takes milliseconds, so a candidate rarely meets a later one by chance.
 kind(candidate, Kinds) -> pick([rivals, pick(Kinds)]);
@@ -53,7 +57,8 @@ kind(_, Kinds) -> pick(Kinds).
 odds(timer, _) -> 1;
 odds({snapshot_from, _}, #{odds := Odds}) -> Odds;
 odds({handover, _}, #{kinds := Kinds, odds := Odds}) -> case lists:member(cut, Kinds) of true -> Odds; false -> 0 end;
-odds(gap, #{kinds := Kinds, odds := Odds}) -> case Kinds -- [crash, lose_writes] of Kinds -> 0; _ -> Odds end;
+odds(drained, #{is_first_behind := IsFirst} = Weather) -> if IsFirst -> odds(gap, Weather); true -> 0 end;
+odds(gap, #{kinds := Kinds}) -> case Kinds -- [crash, lose_writes] of Kinds -> 0; _ -> 0.8 end;
 odds(Moment, #{moments := Moments, odds := Odds}) ->
     case lists:member(Moment, Moments) of
         false -> 0;
@@ -68,10 +73,14 @@ weather(Name) ->
             Time = Age + erlang:phash2({Seed, Name}, ?EPISODE),
             Draw = fun(Key, Options) -> lists:nth(1 + erlang:phash2({Seed, Name, Key}, length(Options)), Options) end,
             Episode = Time div ?EPISODE,
-            %% The queues of a node share its log writer, so the storm draws that kind for all of them.
+            %% The queues of a node share its log writer, so the storm draws that kind for all of them. Its restart
+            %% flushes, so replicas without segments need a storm without it.
             #{kinds => [Kind || Kind <- ?KINDS, Draw(Kind, [true, false])] ++
-                  [restart_writer || erlang:phash2(Seed, 3) =:= 0, not stoat_storm_bugs:avoids_writer_restart()],
+                  [restart_writer || erlang:phash2(Seed, 2) =:= 0, not stoat_storm:is_first(),
+                                     not stoat_storm_bugs:avoids_writer_restart()],
               moments => [Moment || Moment <- ?MOMENTS, Draw({Episode, Moment}, [true, false])],
+              is_first_behind => Age < ?OPENING andalso
+                  Draw(first_behind, lists:sort([node() | stoat_storm:peers()])) =:= node(),
               pause => Draw({Episode, pause}, [250, 500, 1000]),
               odds => Draw({Episode, odds}, [0.3, 0.7]),
               longest => lists:min([Draw({Episode, longest}, [150, 1000, 2500, 4500]),

@@ -127,7 +127,8 @@ conclude(Role, NextRole, Message, Data, Next) ->
     Moments = stoat_storm_steps:step(Role, NextRole, Message, server(Data), server(Next)),
     lists:member(leader, Moments) andalso stoat_storm:current() =/= none andalso
         stoat_storm:note(Name, elected, 0, [node()]),
-    as_actions([Event || Moment <- Moments, Event <- strike(Moment, NextRole, Next)]).
+    Drained = [drained || NextRole =:= follower, has_messages(Data), not has_messages(Next)],
+    as_actions([Event || Moment <- Moments ++ Drained, Event <- strike(Moment, NextRole, Next)]).
 
 strike(_, Role, _) when Role =:= terminating_leader; Role =:= terminating_follower -> [];
 strike(Moment, Role, Data) ->
@@ -169,8 +170,14 @@ obey({transfer, Node}, _, _) ->
     [];
 obey(snapshot, _, _) -> [{cast, {aux_command, force_checkpoint}}];
 obey({snapshots, Time}, Role, Data) ->
-    later(Time * 3 div 4, snapshot),
+    later(Time div 2, {snapshot_with_messages, stoat_storm:now() + Time * 7 div 8}),
     obey(snapshot, Role, Data);
+%% In Ra 3, only a snapshot with messages has live entries.
+obey({snapshot_with_messages, Deadline} = Order, Role, Data) ->
+    case has_messages(Data) orelse stoat_storm:now() >= Deadline of
+        true -> obey(snapshot, Role, Data);
+        false -> later(10, Order), []
+    end;
 obey(crash, _, Data) -> die(fun stoat_storm_disk:flush/0, Data);
 obey({lose_writes, Time}, _, _) ->
     stoat_storm_disk:delay(stall, Time + 50),
@@ -190,6 +197,12 @@ die(EndWrites, Data) ->
             process_flag(trap_exit, false),
             exit(self(), shutdown),
             timer:sleep(infinity)
+    end.
+
+%% A new replica has the state of an older version until its first entry.
+has_messages(Data) ->
+    try rabbit_fifo:query_messages_total(map_get(machine_state, server(Data))) > 0
+    catch error:_ -> false
     end.
 
 server(Data) -> stoat_storm_hooks:server_state(Data).
