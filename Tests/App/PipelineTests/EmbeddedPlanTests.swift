@@ -18,7 +18,7 @@ import Testing
       let kinds = ScenarioFile.defaultKinds(
         of: scenario, available: QueueKind.defaults, optIn: system.traits.optInTypes)
       #expect(kinds.contains(.quorum))
-      #expect(kinds.contains(.plain) || scenario.workload?.name == "generated", "\(scenario.name)")
+      #expect(kinds.contains(.plain) || scenario.hasGeneratedWorkload, "\(scenario.name)")
       if kinds.contains(.mirrored) { mirrored.append(scenario.name) }
     }
     let expected = [

@@ -11,7 +11,7 @@ import Workloads
 /// run.
 @Suite struct PlanDigestTests {
   /// What `generated` draws changes with the list of behaviours.
-  private static let pinned = ScenarioLibrary.all.filter { $0.workload?.name != "generated" }
+  private static let pinned = ScenarioLibrary.all.filter { !$0.hasGeneratedWorkload }
 
   private static func fnv1a(_ text: String) -> UInt64 {
     text.utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
@@ -73,5 +73,11 @@ import Workloads
     #expect(plan.generatorVersion == 1)
     #expect(plan.canonicalText == StoredPlan.text)
     #expect(Set(plan.schedule.steps.map(\.fault.kind)) == Self.storedKinds)
+  }
+}
+
+extension Scenario {
+  var hasGeneratedWorkload: Bool {
+    ([workload?.name] + groups.map(\.workload?.name)).contains("generated")
   }
 }
