@@ -170,7 +170,7 @@ extension KnownBug {
     scenario: "snapshot-tail",
     title: "A replica diverges if it stops while it receives a snapshot",
     links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: true,
-    cause: "At its start, it joins its old log to the snapshot's live ones.",
+    cause: "At its start, it joins its old log to the snapshot's live entries.",
     symptoms: ofDivergence, signs: [.partialSnapshot, .disputedMessages])
 
   private static let lateDown = KnownBug(
