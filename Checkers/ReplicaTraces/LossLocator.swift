@@ -52,7 +52,8 @@ package struct LossLocator {
     let byLog = applied.logs(of: queue).filter { !$0.isEmpty }.map { locate(messages, in: $0) }
     return messages.indices.map { number in
       let found = byLog.map { $0[number] }
-      return found.last { $0 != nil && $0?.location != .neverApplied } ?? found.last ?? nil
+      let possible = found.filter { $0?.location != .neverApplied }
+      return possible.isEmpty ? found.last ?? nil : possible.compactMap(\.self).last
     }
   }
 

@@ -269,4 +269,12 @@ import Testing
     let locator = LossLocator(traces([node, node, node]))
     #expect(locator.locate([MessageID(rawValue: 7)], in: "quorum") == [nil])
   }
+
+  @Test func aLaterLogDoesNotDenyAMessageThatAnEarlierOneMayHaveRemoved() {
+    let node = trace(
+      "enqueue 0 1 1 1 1 1 - 7", "other 0 2 1 1 1 1 ? {settle}", "other 0 1 1 9 1 1 - {noop}")
+    let found = LossLocator(traces([node, node, node]))
+      .locate([MessageID(rawValue: 7), MessageID(rawValue: 8)], in: "quorum")
+    #expect(found == [nil, .neverApplied])
+  }
 }

@@ -16,6 +16,7 @@
 bugs() ->
     [{"flushed-ack", fun flushed_ack/1},
      {"flushed-ack-restart", fun flushed_ack_restart/1},
+     {"restored-segment", fun restored_segment/1},
      {"unwritten-overwrite", fun(Mode) -> unwritten_overwrite(restart, Mode) end},
      {"unwritten-overwrite-resend", fun(Mode) -> unwritten_overwrite(resend, Mode) end},
      {"unwritten-overwrite-shorter", fun shorter_overwrite/1},
@@ -71,6 +72,32 @@ flushed_ack_restart(Mode) ->
     case applied(a) -- read(b) of
         [] -> no_bug;
         Uncommitted -> {bug, io_lib:format("a has applied ~w, which were never committed", [Uncommitted])}
+    end.
+
+%% After a snapshot, a restart restores the end of a segment that fewer entries had replaced. The replica then votes
+%% for a log that lacks commits. In the control, the replaced entries were never flushed.
+-spec restored_segment(mode()) -> verdict().
+restored_segment(Mode) ->
+    write_uncommitted(lists:seq(1, 9)),
+    Mode =:= bug andalso begin roll_over(a), finish_flush(a) end,
+    elect_b_without_a([]),
+    ok = sys:resume(a),
+    publish(b, [101]),
+    [101] = confirms(),
+    await_written(c),
+    stop_replica(c),
+    {ok, ok, _} = ra:process_command(id(b), purge),
+    Snapshot = snapshot(),
+    stop_replica(b),
+
+    stop_replica(a),
+    ok = restart_replica(a),
+    io:format("a's snapshot ends at index ~b, and its log at ~b.~n", [Snapshot, metric(a, last_index)]),
+    ok = restart_replica(c),
+    wait_until(fun() -> leader_term(a) =/= none orelse leader_term(c) =/= none end),
+    case leader_term(c) of
+        none -> no_bug;
+        _ -> {bug, "c leads, although it lacks the confirmed purge"}
     end.
 
 %% A follower never writes entries that replace written ones, if its log writer crashes with them in its mailbox.
