@@ -39,7 +39,8 @@ import Testing
 
   private func run(_ program: String, _ arguments: [String]) async throws -> String {
     let installation = try await RabbitMQInstallation.find(home: nil, on: LocalHost())
-    let plugins = (installation.serverScript.cut(atLast: "/")?.before ?? "") + "/../plugins"
+    let script = try #require(LocalHost().resolvedPath(installation.serverScript))
+    let plugins = (script.cut(atLast: "/")?.before ?? "") + "/../plugins"
     let command = Command(
       "\(installation.erlangRoot)/bin/\(program)", arguments,
       environment: ["PATH": "/usr/bin:/bin", "HOME": "/tmp", "ERL_LIBS": plugins])
