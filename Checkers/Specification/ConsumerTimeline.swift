@@ -287,7 +287,9 @@ struct ConsumerTimeline {
           capacity: capacity, count: period.count, receivedFrom: period.receivedFrom))
     }
     for cancel in consumer.requests where cancel.kind == .cancel {
-      let (from, to) = (cancel.invokedAt, failures.deadline(after: cancel.invokedAt))
+      // A cancel waits for its queue to have a leader, which delivers until it has applied it.
+      let answeredAt = cancel.outcome == .answered ? cancel.endedAt : cancel.invokedAt
+      let (from, to) = (cancel.invokedAt, failures.deadline(after: answeredAt))
       releases.append(
         .init(
           kind: .inFlight, session: consumer.session, from: from, to: to,

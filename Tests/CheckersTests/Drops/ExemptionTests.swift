@@ -81,6 +81,27 @@ import Testing
     #expect((story.check().judgement(.flaggedRedelivery) == .violated) == isViolated)
   }
 
+  @Test(arguments: [(2, 0, false), (3, 0, true), (0, 1, true)])
+  func aSlowCancelReleasesOnlyWhatCameBeforeItsAnswer(before: Int, after: Int, isViolated: Bool) {
+    var header = Story.header
+    header.queues[0].kind = .quorum
+    var story = Story(header: header)
+    story.consume(prefetch: 2)
+    let cancel = story.begin(.cancel, client: 2, session: 2)
+    story.wait(.seconds(600))
+    var messages = (0..<before).map { _ in story.publish() }
+    story.add(.completed(cancel, .ok(.accepted)))
+    story.wait(.seconds(600))
+    messages += (0..<after).map { _ in story.publish() }
+    for message in messages {
+      story.get(message, redelivered: true)
+      story.settle(message, by: 2)
+    }
+    story.drained()
+    let report = CheckerSuite.check(story.history, criteria: Story.criteria)
+    #expect((report.judgement(.linearizableBag) == .violated) == isViolated)
+  }
+
   @Test(arguments: [("isolate", false), ("reset-clients", true)])
   func onlyANodeFaultExplainsARepeatInAnOpenSession(fault: String, isViolated: Bool) {
     var header = Story.header

@@ -10,7 +10,7 @@ extension KnownBug {
       bug.conditions.append(.fault(.storm))
       return bug
     } + [redirectAfterSnapshot, requeuedBySnapshot, overwrittenDelivery, snapshotOverwrite]
-    + crashesWithoutWriter
+    + crashesWithoutWriter + repeatedReturns
 
   private static let ra = "https://github.com/rabbitmq/ra"
   private static let ofDivergence: [Guarantee] = [
@@ -191,6 +191,20 @@ extension KnownBug {
       cause: "Two handlers do not expect a failed write, and a start needs the writer.",
       symptoms: ofLostReplica, crashSite: site, conditions: [.crashReason(reason)])
   }
+
+  /// A leader catches the error, logs its stack, and exits.
+  private static let repeatedReturns = ["rabbit_fifo:return_one", "ra_server_proc:handle_leader"]
+    .map { site in
+      KnownBug(
+        scenario: "repeated-return",
+        title: "A queue crashes for good if a return names a cancelled consumer's message twice",
+        links: [
+          "https://github.com/rabbitmq/rabbitmq-server/commit/43d5d3db"
+        ], versions: "seen on 4.3.6; upstream's main branch has the fix", since: [4, 3],
+        isCauseConfirmed: true, cause: "The first return removes the consumer.",
+        symptoms: ofLostReplica + [.confirmProtocol], crashSite: site,
+        conditions: [.crashReason("{badkey,")], signs: [.logged("{rabbit_fifo,return_one,")])
+    }
 
   private static let snapshotOverwrite = KnownBug(
     scenario: "snapshot-overwrite",
