@@ -14,11 +14,12 @@ package struct StateMachineSafety: RecordChecker {
   private let criteria: Criteria
   private let vacuity: VacuityGuard
   private let faults: FaultEffectTracker
+  private let queues: [QueueRecord]
 
   package static func check(_ record: HistoryRecord, _ shared: Analyses) -> CheckerReport {
     Self(
       header: record.header, criteria: record.criteria, vacuity: shared.vacuity,
-      faults: record.faults
+      faults: record.faults, queues: record.queues
     ).conclude()
   }
 
@@ -71,8 +72,18 @@ package struct StateMachineSafety: RecordChecker {
     // The first broken step is the cause of what follows. Lost data may be the cause of that.
     let steps = applied.steps(of: queue.name).filter { step in
       !restarts.contains { $0.unixMilliseconds <= step.unixMicroseconds / 1_000 }
+        && !isErasedByDelete(step, of: queue)
     }
     return steps.violations(in: queue.name, origin: header.originUnixNanoseconds)
       + safety.violations.filter { $0.raftFailure.map(applied.blindSpots.mayCause) != true }
+  }
+
+  /// A forced delete erases the term of a replica that a storm is about to start again.
+  private func isErasedByDelete(_ step: ReplicaStep, of queue: QueueDescription) -> Bool {
+    guard step.received.kind == .restart, step.term == 0 else { return false }
+    let at = step.instant(origin: header.originUnixNanoseconds).nanoseconds
+    return queues.first { $0.id == queue.id }?.operations.contains {
+      $0.action == .delete && $0.stage != .fail && $0.invokedAt <= at && at <= $0.endedAt
+    } == true
   }
 }

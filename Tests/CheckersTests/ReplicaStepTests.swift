@@ -45,6 +45,33 @@ import Testing
     try #require(TraceSigns.all(in: traces(steps), of: ["quorum"])["quorum"]).steps
   }
 
+  /// The replica starts at 10 s, in this term. An operator's action takes 2 s.
+  @Test(
+    arguments: [
+      (.delete, 9, 0, false), (.delete, 5, 0, true), (.delete, 11, 0, true), (.delete, 9, 1, true),
+      (.purge, 9, 0, true),
+    ] as [(OperatorAction, Int, Int, Bool)])
+  func onlyADeleteInProgressMayEraseATerm(
+    action: OperatorAction, second: Int, term: Int, isViolated: Bool
+  ) {
+    let start = "step 0 10000000 recovered follower \(term) 0 0 0 restart - forgotten_vote ."
+    var criteria = Story.criteria
+    criteria.traces = ReplicaTraces(of: Story.header.nodes) { _ in Self.file(of: [start]) }
+    var story = Story()
+    for (stage, seconds) in [(ChurnOperation.Stage.invoke, second), (.ok, 2)] {
+      story.wait(.seconds(seconds))
+      story.add(
+        .broker(
+          BrokerEvent(action, number: 0, stage: stage, removed: nil, on: NodeID(1), of: QueueID(1)))
+      )
+    }
+    story.drained()
+    let report = CheckerSuite.check(
+      story.history, criteria: criteria, checkers: [StateMachineSafety.self])
+    let judgement = report.finding(.stateMachineSafety, of: QueueID(1))?.judgement
+    #expect((judgement == .violated) == isViolated)
+  }
+
   @Test func eachBrokenRuleIsOneViolation() throws {
     let found = try finding(Self.repeatedEntries, Self.newEntries, Self.resumption)
     #expect(found.judgement == .violated)
