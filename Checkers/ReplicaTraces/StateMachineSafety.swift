@@ -78,12 +78,14 @@ package struct StateMachineSafety: RecordChecker {
       + safety.violations.filter { $0.raftFailure.map(applied.blindSpots.mayCause) != true }
   }
 
-  /// A forced delete erases the term of a replica that a storm is about to start again.
+  /// A forced delete erases the term of a replica that a storm is about to start again. A
+  /// declare that fails deletes its replicas too.
   private func isErasedByDelete(_ step: ReplicaStep, of queue: QueueDescription) -> Bool {
     guard step.received.kind == .restart, step.term == 0 else { return false }
     let at = step.instant(origin: header.originUnixNanoseconds).nanoseconds
     return queues.first { $0.id == queue.id }?.operations.contains {
-      $0.action == .delete && $0.stage != .fail && $0.invokedAt <= at && at <= $0.endedAt
+      let deletes = $0.action == .delete || $0.action == .declare && $0.stage != .ok
+      return deletes && $0.invokedAt <= at && at <= $0.endedAt
     } == true
   }
 }

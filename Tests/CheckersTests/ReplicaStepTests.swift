@@ -48,17 +48,18 @@ import Testing
   /// The replica starts at 10 s, in this term. An operator's action takes 2 s.
   @Test(
     arguments: [
-      (.delete, 9, 0, false), (.delete, 5, 0, true), (.delete, 11, 0, true), (.delete, 9, 1, true),
-      (.purge, 9, 0, true),
-    ] as [(OperatorAction, Int, Int, Bool)])
+      (.delete, .ok, 9, 0, false), (.delete, .ok, 5, 0, true), (.delete, .ok, 11, 0, true),
+      (.delete, .ok, 9, 1, true), (.purge, .info, 9, 0, true), (.declare, .info, 9, 0, false),
+      (.declare, .ok, 9, 0, true),
+    ] as [(OperatorAction, ChurnOperation.Stage, Int, Int, Bool)])
   func onlyADeleteInProgressMayEraseATerm(
-    action: OperatorAction, second: Int, term: Int, isViolated: Bool
+    action: OperatorAction, outcome: ChurnOperation.Stage, second: Int, term: Int, isViolated: Bool
   ) {
     let start = "step 0 10000000 recovered follower \(term) 0 0 0 restart - forgotten_vote ."
     var criteria = Story.criteria
     criteria.traces = ReplicaTraces(of: Story.header.nodes) { _ in Self.file(of: [start]) }
     var story = Story()
-    for (stage, seconds) in [(ChurnOperation.Stage.invoke, second), (.ok, 2)] {
+    for (stage, seconds) in [(ChurnOperation.Stage.invoke, second), (outcome, 2)] {
       story.wait(.seconds(seconds))
       story.add(
         .broker(
