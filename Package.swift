@@ -348,6 +348,13 @@ let targets: [Target] = [
       "Program", "Planning", "Workloads",
     ], optimized: false),
   module(
+    .shell, "Sources/App/Diagnosis",
+    [
+      "Environment", "Operations", "Features", "HistoryFormats", "Harness",
+      "Workloads", "Checkers", "Systems", "Store", "Judging", "Program", "Planning",
+      "RunFiles",
+    ], optimized: false),
+  module(
     .shell, "Sources/App/Healing",
     [
       "Environment", "CanonicalJSON", "Harness", "Hosts", "Relays", "RemoteHosts", "Systems",
@@ -361,14 +368,14 @@ let targets: [Target] = [
       "Workloads", "Checkers", "Sessions", "Hosts", "LogScans", "RemoteHosts", "Systems",
       "Management", "RecordingProxy", "Clients", "Broker", "BrokerServer", "EmbeddedCluster",
       "Simulator", "Store", "Judging", "Capabilities", "Program", "Installation", "Planning",
-      "RunFiles", "Healing", "Evidence", nioCore, nioPosix,
+      "RunFiles", "Diagnosis", "Healing", "Evidence", nioCore, nioPosix,
     ], optimized: false),
   module(
     .shell, "Sources/App/Evidence",
     [
       "Environment", "Locks", "CanonicalJSON", "Operations", "Features", "HistoryFormats",
       "Harness", "Scenarios", "Checkers", "Hosts", "Store", "Linearizability", "Judging", "Report",
-      "Program", "Planning", "RunFiles",
+      "Program", "Planning", "RunFiles", "Diagnosis",
     ], optimized: false),
   module(
     .shell, "Sources/App/Requests",
@@ -407,10 +414,10 @@ let targets: [Target] = [
     .shell, "Sources/App/Exploration",
     [
       "Environment", "Locks", "Digests", "CanonicalJSON", "Operations", "Features",
-      "HistoryFormats", "Harness",
+      "Harness",
       "Coverage", "Scenarios", "Workloads", "Hosts", "RemoteHosts", "Systems", "Clients",
-      "Simulator", "Store", "Checkers", "Judging", "Report", "Capabilities", "Program", "Planning",
-      "RunFiles", "Execution", "Evidence", "Requests", "Generation",
+      "Simulator", "Store", "Judging", "Report", "Capabilities", "Program", "Planning",
+      "RunFiles", "Diagnosis", "Execution", "Evidence", "Requests", "Generation",
     ], optimized: false),
   module(
     .shell, "Sources/App/BugReports",
@@ -418,7 +425,7 @@ let targets: [Target] = [
       "CScripts", "Exploration", "Environment", "Locks", "CanonicalJSON", "Operations", "Features",
       "Harness", "SystemControl", "Configurations", "Scenarios", "Running", "Workloads", "AMQP",
       "Sessions", "Hosts", "Systems", "Store", "Judging", "Report", "Program", "Evidence",
-      "Requests", "Execution",
+      "Requests", "Execution", "Diagnosis",
     ], exclude: ["Assets"], optimized: false),
   module(
     .shell, "Sources/App/Nightly",
@@ -428,7 +435,7 @@ let targets: [Target] = [
       "RemoteHosts", "Systems", "Store", "Judging", "Report", "Capabilities", "Program",
       "Installation",
       "Planning", "RunFiles", "Healing", "Execution", "Evidence", "Requests", "Series",
-      "Workloads", "Exploration", "Rehearsal", nioCore, nioHTTP1, nioPosix,
+      "Workloads", "Diagnosis", "Exploration", "Rehearsal", nioCore, nioHTTP1, nioPosix,
     ], exclude: ["Assets"], optimized: false),
   module(
     .shell, "Sources/App/Benchmarks",
@@ -449,7 +456,7 @@ let targets: [Target] = [
       "BrokerServer", "Store", "Linearizability", "Judging", "Report", "Capabilities", "Program",
       "Installation", "Planning", "RunFiles", "Healing", "Execution", "Evidence", "Requests",
       "Series", "Generation", "Exploration", "Nightly", "Benchmarks", "NodeCLI", "Procedures",
-      "Rehearsal", "BugReports", argumentParser,
+      "Rehearsal", "BugReports", "Diagnosis", argumentParser,
     ], optimized: false),
   module(
     .shell, "Sources/App/StoatKit",
@@ -665,7 +672,7 @@ let targets: [Target] = [
     [
       "Environment", "CanonicalJSON", "Operations", "Features", "Harness", "Coverage", "Scenarios",
       "Workloads", "Hosts", "Judging", "Report", "Capabilities", "Program", "Planning", "Evidence",
-      "Generation", "Execution", "Exploration", "TestSupport", "TestNeeds",
+      "Generation", "Execution", "Diagnosis", "Exploration", "TestSupport", "TestNeeds",
     ]),
   tests(
     .unit, "Tests/App/BugReportsTests",
@@ -694,7 +701,8 @@ let targets: [Target] = [
     [
       "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "SystemControl", "Checkers",
       "Scenarios", "Hosts", "Systems", "Store", "Judging", "Report", "Program", "Planning",
-      "Execution", "Evidence", "Exploration", "Nightly", "TestSupport", "TestNeeds", nioHTTP1,
+      "Execution", "Evidence", "Diagnosis", "Exploration", "Nightly", "TestSupport", "TestNeeds",
+      nioHTTP1,
     ]),
   tests(
     .process, "Tests/App/ClusterTests",

@@ -58,23 +58,4 @@ import Testing
     #expect(comparison.runs == 0)
     #expect(comparison.pValue == 1)
   }
-
-  @Test func theLadderEndsBelowWhatDidNotHold() {
-    func strongest(_ integrity: Judgement, _ delivery: Judgement) -> Guarantee? {
-      var matrix = GuaranteeMatrix()
-      matrix.add(
-        MatrixEntry(
-          run: "1", kind: .quorum, fault: nil, faultsProved: [],
-          findings: [
-            Finding(guarantee: .integrity, queue: QueueID(0), judgement: integrity),
-            Finding(guarantee: .atLeastOnce, queue: QueueID(0), judgement: delivery),
-          ]))
-      return matrix.strongest(.quorum, under: nil)
-    }
-    #expect(strongest(.held, .held) == .atLeastOnce)
-    #expect(strongest(.held, .violated) == .integrity)
-    #expect(strongest(.held, .notExercised("x")) == .integrity)
-    #expect(strongest(.violated, .held) == nil)
-    #expect(strongest(.unknown("x"), .held) == nil)
-  }
 }

@@ -79,17 +79,6 @@ package struct JUnitReport {
   }
 }
 
-extension MatrixTable.Mark {
-  /// The `type` of an error, which programs read.
-  fileprivate var name: String {
-    switch self {
-    case .notExercised: "not exercised"
-    case .notJudged: "not judged"
-    case .held, .violated, .unknown: word
-    }
-  }
-}
-
 /// A run as a test suite.
 private struct Suite {
   let name: String
@@ -211,20 +200,19 @@ package struct JUnitCase {
     let isAlone = run.queues.count(where: { $0.kind == queue.kind }) == 1
     className = "\(suite).\(isAlone ? queue.kind.rawValue : queue.description.name)"
     name = guarantee.rawValue
-    let cell = MatrixTable.Cell(guarantee, of: queue, in: run, isLinked: false)
-    switch cell.mark {
-    case .held: state = .passed
-    case .violated:
+    switch run.judgement.judgement(of: guarantee, for: queue) {
+    case .held?: state = .passed
+    case .violated?:
       let finding = queue.finding(guarantee)
       let violation = finding.map { Violation(queue: queue, finding: $0).sentence }
       let witnesses = (finding?.witnesses ?? []).map(\.text)
       state = .failed(
-        kind: "violated", message: violation ?? cell.mark.word,
+        kind: "violated", message: violation ?? "violated",
         lines: witnesses + ["Reproduce: \(run.reproduce)"])
-    case .unknown, .notExercised, .notJudged:
-      state = .open(
-        kind: cell.mark.name, message: cell.reason.isEmpty ? cell.mark.word : cell.reason,
-        lines: [])
+    case let open?:
+      let message = open.reason.isEmpty ? open.reportedName : open.reason
+      state = .open(kind: open.name, message: message, lines: [])
+    case nil: state = .open(kind: "not judged", message: "not checked", lines: [])
     }
   }
 

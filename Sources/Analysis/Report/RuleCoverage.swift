@@ -10,6 +10,9 @@ package struct RuleCoverage: Hashable, Sendable {
   /// The scenarios of the suite that could not run, each with the reason.
   package let omissions: [String]
 
+  /// The names of the rules that a run violated.
+  private var violated: [String] = []
+
   /// With `isWhole`, no other run can exercise a rule of quorum queues, so all of them count.
   package init(_ exercises: [RuleExercise], omissions: [String], isWhole: Bool = true) {
     let countsAll = isWhole && !(exercises.isEmpty && omissions.isEmpty)
@@ -30,6 +33,9 @@ package struct RuleCoverage: Hashable, Sendable {
     self.init(
       runs.flatMap(\.timeline.exercises), omissions: settings.map(\.value),
       isWhole: Set(runs.map(\.schedule.name)).count > 1)
+    let results = runs.flatMap { ClaimResult.all(in: CompareResult(run: $0)) }
+    violated = results.filter { $0.claim.isRule && $0.status == .violated }.map(\.claim.name)
+      .uniqued()
   }
 
   /// The count, and everything that is missing.
@@ -46,12 +52,13 @@ package struct RuleCoverage: Hashable, Sendable {
       "Not exercised, because \(same[0].detail): "
         + same.map(\.rule.rawValue).joined(separator: ", ") + "."
     }
-    return ((rules.isEmpty ? [] : [count]) + reasons + left).map {
+    let broken = violated.isEmpty ? [] : ["Violated: \(violated.joined(separator: ", "))."]
+    return ((rules.isEmpty ? [] : [count]) + broken + reasons + left).map {
       Readable.printable($0)
     }
   }
 
-  package func section(titled title: String = "Replication rules") -> Block {
+  var section: Block {
     let rows = rules.map { exercise -> [RichText] in
       let isReached = exercise.queues > 0
       let kind = exercise.rule.queueType.displayName
@@ -62,6 +69,6 @@ package struct RuleCoverage: Hashable, Sendable {
       ]
     }
     let table = DataTable("", [.text("rule"), "exercised in", .text("evidence")], rows: rows)
-    return .section(title, [.text(sentences.joined(separator: " ")), .table(table)])
+    return .section("Replication rules", [.text(sentences.joined(separator: " ")), .table(table)])
   }
 }

@@ -77,6 +77,7 @@ struct TextTable {
       for column in columns where column < row.cells.count {
         let cell = row.cells[column]
         pending += Self.gap + widths[column] - cell.text.count
+        if cell.text.isEmpty { continue }
         line += Self.spaces(pending) + style.paint(cell.text, cell.tone)
         pending = 0
       }

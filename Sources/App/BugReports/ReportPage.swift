@@ -1,3 +1,4 @@
+import Diagnosis
 import Environment
 import Exploration
 import Features

@@ -1,3 +1,4 @@
+import Diagnosis
 import Exploration
 import Harness
 import Judging

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Evidence
+import Glibc
 import Program
 import Judging
 import Nightly
@@ -40,6 +41,17 @@ struct Bundle: AsyncParsableCommand {
     completion: .file())
   var sign: String?
 
+  @Flag(
+    help: """
+      Write a night's bundle into its store, as bundles/ID.night.tar.gz, where keep-nights bounds \
+      it. It replaces an earlier bundle of that night.
+      """)
+  var inStore = false
+
+  func validate() throws {
+    if inStore, file != nil { throw ValidationError("pass either a file name or --in-store") }
+  }
+
   func run() async throws {
     try Paths.requireExisting(directory)
     let night = try NightEvidence(at: Paths.absolute(directory))
@@ -53,7 +65,15 @@ struct Bundle: AsyncParsableCommand {
           + "a night or a store"
       )
     }
-    let target = Paths.absolute(file ?? RunBundle.name(of: run) + RunBundle.suffix)
+    guard !inStore || night != nil else {
+      throw CommandFailure.usage("\(directory) is not a night; name a file instead of --in-store")
+    }
+    let stored = inStore ? try night?.bundleInStore() : nil
+    // An earlier bundle stays until the new one is complete.
+    let target =
+      stored.map { $0 + ".new" }
+      ?? Paths.absolute(file ?? RunBundle.name(of: run) + RunBundle.suffix)
+    if inStore { unlink(target) }
     if Paths.isFile(target) || Paths.isDirectory(target) {
       throw CommandFailure.usage("\(target) exists; choose another file name")
     }
@@ -71,6 +91,9 @@ struct Bundle: AsyncParsableCommand {
       let warnings = try RunBundle.pack(run, to: target)
       for warning in warnings { Terminal.complain("warning: \(warning)") }
     }
-    Terminal.say(Readable.printable(target))
+    if let stored, rename(target, stored) != 0 {
+      throw StoreError.system(action: "rename", path: target, code: errno)
+    }
+    Terminal.say(Readable.printable(stored ?? target))
   }
 }

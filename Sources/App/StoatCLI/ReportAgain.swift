@@ -41,8 +41,8 @@ struct ReportAgain: ParsableCommand {
   @Option(
     help: """
       What to print: text, markdown, html (one page for all runs), json, junit (one document for \
-      all runs), table (Markdown, one row per run) or matrix (Markdown, guarantees by scenario \
-      and queue type).
+      all runs), table (Markdown, one row per run) or matrix (Markdown, claims by version and \
+      queue type).
       """)
   var format = Format.text
 

@@ -71,7 +71,7 @@ struct CampaignReportTests {
       summary.conclusions.last
         == "The 3 runs have 2 plans: the others repeat one of them. Some runs were named more "
         + "than once; each counts once.")
-    #expect(summary.matrix.cell(.atLeastOnce, .mirrored, under: "losing")?.violated == 3)
+    #expect(summary.claims().rows[0].cells[1].count(.violated) == 3)
   }
 
   /// Two runs of one plan lost 97 messages each, 90 of which are the same.
@@ -94,20 +94,10 @@ struct CampaignReportTests {
     #expect(unnamed.lost == [97, 97] && unnamed.inEach == nil)
   }
 
-  @Test func sectionsSayWhatHeldAndWhatDiffers() throws {
+  @Test func sectionsSayWhatDiffers() throws {
     let sections = CampaignSummary(Self.results).sections
-    let strongest = try #require(sections.first)
     #expect(
-      strongest.rows == [
-        ["no fault", "none of them", "none of them", "none of them"],
-        [
-          "losing", "at-least-once (7 runs, ≤ 34.8 %)", "integrity (7 runs, ≤ 34.8 %)",
-          "at-least-once (7 runs, ≤ 34.8 %)",
-        ],
-        ["kill|leader", "none of them", "none of them", "none of them"],
-      ])
-    #expect(
-      sections[1].rows == [
+      sections[0].rows == [
         ["losing", "classic and mirrored", "7", "0", "7", "0", "0", "0.016"],
         ["losing", "mirrored and quorum", "7", "7", "0", "0", "0", "0.016"],
         ["all with faults", "classic and mirrored", "7", "0", "7", "0", "0", "0.016"],
@@ -115,39 +105,14 @@ struct CampaignReportTests {
         ["all with faults", "mirrored and quorum", "7", "7", "0", "0", "0", "0.016"],
       ])
     #expect(
-      sections[2].rows.first == [
+      sections[1].rows.first == [
         "losing", "mirrored", "7", "679", "14,210", "4.8 %", "4.8 % to 4.8 %",
       ])
-    let figures = try #require(sections.last)
-    #expect(figures.rows.contains { $0[0] == "losing" && $0[3] == "97" && $0[1] == "mirrored" })
-    #expect(figures.rows.contains { $0[0] == "kill|leader" && $0[7] == "35.8 s" })
-    #expect(
-      figures.rows.first { $0[0] == "losing" && $0[1] == "mirrored" }?[4...6] == ["12", "85", "0"])
   }
 
-  @Test func theMatrixOfManyRunsIsCutIntoTablesOfThreeSchedules() throws {
-    let results = (1...4).map { number in
-      var result = SampleResult.compare
-      result.control = nil
-      result.run.schedule.name = "schedule \(number)"
-      return result
-    }
-    let tables = MatrixTable.tables(CampaignSummary(results))
-    #expect(tables.map { $0.groups.count } == [3, 1])
-    #expect(tables[1].groups[0].title == "schedule 4, 1 run")
-    let row = try #require(tables[0].rows.first { $0.guarantee == .atLeastOnce })
-    let cell = row.cells[0][1]
-    #expect(cell.mark == .violated && cell.note == "1 of 1" && cell.isRequired)
-    #expect(cell.reason.hasPrefix("runs/2025-01-31-losing-1: "))
-    #expect(row.cells[0][2].reason == "up to 95.0 % of such runs may violate it")
-  }
-
-  @Test func whatWasNotProvedIsNotHeld() throws {
-    let tables = MatrixTable.tables(CampaignSummary(Self.results))
-    let row = try #require(tables[0].rows.first { $0.guarantee == .atLeastOnce })
-    #expect(tables[0].groups[2].title == "kill|leader, 1 run")
-    #expect(row.cells[2].allSatisfy { $0.mark == .notExercised })
-    #expect(tables[0].groups[2].faults[0].shortcoming == "not verified in 1 of 1 run")
+  @Test func aRunWithAnUnverifiedFaultIsNotCountedAsHeld() {
+    let quorum = CampaignSummary(Self.results).claims().rows[0].cells[2]
+    #expect(quorum.status == .held && quorum.count(.notTested) == 1)
   }
 
   @Test func thePageIsWellFormedAndEscapes() throws {
@@ -158,14 +123,14 @@ struct CampaignReportTests {
     #expect(document.all("code").contains { $0.text == "runs/<3>" })
     #expect(
       document.all("h2").map(\.text) == [
-        "The strongest guarantee that held", "Guarantees by scenario and queue type",
+        "Claims", "Violations", "Queue types with the same plan", "Other runs",
         "At-least-once: queue types compared in the same runs",
-        "Loss rate of confirmed messages", "Counts per run", "What Stoat changed", "Runs",
+        "Loss rate of confirmed messages", "What Stoat changed", "Runs",
         "Threats to validity",
       ])
-    #expect(document.all("td").contains { $0.text.hasPrefix("✗ violated 7 of 7") })
+    #expect(document.all("td").contains { $0.text.hasPrefix("✗ violatedin 7 of 8 runs") })
     let rest = page.split(separator: "http://www.w3.org/2000/svg").joined()
-    #expect(!rest.contains("http://") && !rest.contains("https://"))
+    #expect(!rest.contains("http://") && !rest.contains("src="))
     let dots = document.all("circle")
     // Twice: for wide and for narrow windows. Two kinds that lost nothing cannot tell in one run.
     #expect(dots.count == 2 * (7 + 8 + 7))
@@ -174,9 +139,9 @@ struct CampaignReportTests {
 
   @Test func theSameAsMarkdown() {
     let text = CampaignReport(Self.results).markdown
-    #expect(text.hasPrefix("# 8 runs of rabbitmq 3.10.8 under 2 scenarios\n\n- Classic"))
+    #expect(text.hasPrefix("# 8 runs of rabbitmq 3.10.8 under 2 scenarios\n\n- **Classic"))
     #expect(text.contains("| losing | mirrored and quorum | 7 | 7 | 0 | 0 | 0 | 0.016 |"))
-    #expect(text.contains("violated 7 of 7 \\*"))
+    #expect(text.contains("violated (in 7 of 8 runs)"))
     #expect(text.contains("kill\\|leader"))
     #expect(CampaignReport([]).markdown == "No runs.\n")
   }

@@ -34,7 +34,12 @@ struct CampaignTableTests {
 
   @Test func seedsSideBySide() {
     let table = CampaignTable([Self.first, Self.second])
-    let (text, unrequired) = (table.text, table.totals[3].plainText)
+    // The table of claims follows.
+    let parts = table.text.split(separator: "\n\n")
+    let (text, unrequired) = (
+      parts.prefix(2).joined(separator: "\n\n") + "\n", table.totals[3].plainText
+    )
+    #expect(parts[2].contains("Every confirmed message is delivered"))
     #expect(unrequired.contains("bounded-unavailability in 2 runs"))
     #expect(unrequired.contains("mirrored flagged-redelivery in 2 runs"))
     #expect(

@@ -33,7 +33,7 @@ struct ConfigurationTests {
       #expect(summary.labels.last == label)
       #expect(summary.cohorts.map(\.results.count) == [1, 1], "\(label)")
       #expect(summary.repeatedLosses.isEmpty, "\(label)")
-      #expect(summary.matrix.cell(.atLeastOnce, .mirrored, under: label)?.violated == 1)
+      #expect(summary.claims().comparison.compared.map(\.scenario) == summary.labels)
       let sentences = summary.conclusions + CampaignTable(summary.results).totals.map(\.plainText)
       #expect(sentences.count(where: { $0.contains("97 of 2,030") }) == 4, "\(sentences)")
     }
@@ -55,7 +55,7 @@ struct ConfigurationTests {
     larger.control?.cluster.nodes = 5
     let summary = CampaignSummary([SampleResult.compare, larger])
     #expect(
-      summary.matrix.columns == [
+      summary.columns == [
         "no fault (3 nodes)", "losing (3 nodes)", "no fault (5 nodes)", "losing (5 nodes)",
       ])
     #expect(summary.faults == ["losing (3 nodes)", "losing (5 nodes)"])

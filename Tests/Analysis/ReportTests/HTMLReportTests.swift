@@ -24,7 +24,7 @@ struct HTMLReportTests {
     #expect(
       document.all("h2").map(\.text) == [
         "What was tested", "Verdict", "Limits of this result", "Reproduce",
-        "What Stoat changed", "Guarantees under these faults", "Results by queue type",
+        "Claims", "What Stoat changed", "Results by queue type",
         "Throughput and latency", "Message outcomes", "Violations",
         "Not tested or unknown", "Threats to validity", "Faults", "Control run without faults",
         "Environment and events", "Files",
@@ -214,7 +214,7 @@ struct HTMLReportTests {
     #expect(body.contains("isolate n1 from 5.8 s until 19.8 s; was not verified"))
     #expect(body.contains("Why the run is not valid"))
     #expect(document.all("td").contains { $0.text == "? not verified" })
-    #expect(document.all("td").contains { $0.text == "○ not tested* required" })
+    #expect(document.all("td").contains { $0.text == "○ not tested" })
   }
 }
 

@@ -15,7 +15,7 @@ struct MarkdownReportTests {
     #expect(
       headings == [
         "# Classic, mirrored and quorum queues of rabbitmq 3.10.8 in the scenario “losing”",
-        "## What Stoat changed", "## Guarantees under these faults", "## Results by queue type",
+        "## Claims", "## What Stoat changed", "## Results by queue type",
         "## Violations", "### mirrored: at-least-once",
         "### classic: bounded-unavailability (not required)",
         "### mirrored: flagged-redelivery (not required)", "## Not tested or unknown",
@@ -41,8 +41,8 @@ struct MarkdownReportTests {
       "| median-latency | – | 1.73 ms | – |",
       "- No recovery after restart of classic: nothing was offered.",
       "| longest outage, n2 | – | 4.98 s | – |", "| nacked | – | – | 7 |",
-      "| at-least-once | held | violated (97)\\* | held\\* | "
-        + "every confirmed message is delivered |",
+      "| Every confirmed message is delivered (`at-least-once`) | held (1 run) | "
+        + "violated (97 confirmed messages lost) | held (1 run) |",
       "| verdict | no claim | invalid | valid |",
       "    stoat compare --system rabbitmq --schedule losing --seed 1",
       "- 16.3 s: message 3.211 \\| as above",

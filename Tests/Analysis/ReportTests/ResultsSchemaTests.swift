@@ -20,6 +20,7 @@ import Testing
   private func everything() throws -> CompareResult {
     var result = SampleResult.compare
     result.expectation = try Expectation(parsing: "mirrored:lost>0 quorum:valid")
+    result.causes = result.knownCauses
     result.run.schedule.steps[0].occasion = "leader change of mirrored"
     result.run.schedule.steps[0].isOptional = true
     result.run.recordedChanges = SetupChange.Kind.allCases.map { SetupChange($0, "changed it") }

@@ -34,8 +34,7 @@ struct TerminalReportTests {
     "lost: never delivered 0 97 0", "unconfirmed and undelivered 12 8 8", "not sent 502 0 0",
     "missing redelivered flag 0 85 0", "overlapping holds – 61 –", "nacked – – 7",
     "longest outage 35.8 s 5.31 s 10.6 s", "recovery after restart – 1.24 s 2.05 s",
-    "at-least-once held violated (97)* held*", "exclusive-hold not tested unknown not tested",
-    "verdict no claim invalid valid",
+    "at-least-once held violated held", "flagged-redelivery not tested not promised held",
     "classic lost 0 of 812, mirrored lost 0 of 809, quorum lost 0 of 811.",
     "mirrored: at-least-once:", "classic: bounded-unavailability (not required):",
     "- 16.3 s: message 3.211 | as above",
@@ -69,18 +68,19 @@ struct TerminalReportTests {
   func linesKeepToTheWidth(width: Int) {
     let bound = min(max(width, 40), 100)
     for line in Self.text(width: width).split(separator: "\n") where line.count > bound {
-      let isUnbreakable = line.contains("stoat compare ") || line.contains("runs/")
+      let isUnbreakable =
+        line.contains("stoat compare ") || line.contains("runs/") || line.contains("https:")
       let isSingleColumn = line.hasPrefix("  ") && line.count <= 48
       #expect(isUnbreakable || isSingleColumn, "\(line)")
     }
   }
 
   @Test func columnsThatDoNotFitComeBelow() {
-    let lines = Self.text(width: 66).split(separator: "\n").map(String.init)
+    let lines = Self.text(width: 60).split(separator: "\n").map(String.init)
     let headings = lines.filter { $0.hasPrefix("          ") && !$0.contains(":") }
     #expect(
       headings.map { $0.split(separator: " ").map(String.init) } == [
-        ["classic", "mirrored"], ["quorum"], ["classic", "mirrored", "quorum"],
+        ["classic", "mirrored"], ["quorum"], ["classic", "mirrored"], ["quorum"],
       ])
     #expect(lines.filter { $0.hasPrefix("  at-least-once  ") }.count == 2)
   }

@@ -2,6 +2,7 @@ import Program
 import TestSupport
 import Testing
 
+@testable import Diagnosis
 @testable import Exploration
 
 /// The stored corpus. Every later version has to read Tests/Fixtures/corpus-1.json.

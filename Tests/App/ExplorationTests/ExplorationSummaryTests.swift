@@ -9,6 +9,7 @@ import Operations
 import Testing
 import Workloads
 
+@testable import Diagnosis
 @testable import Exploration
 
 /// How a summary lists the situations that no run reported.

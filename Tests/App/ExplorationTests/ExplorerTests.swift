@@ -15,6 +15,7 @@ import TestSupport
 import Testing
 import Workloads
 
+@testable import Diagnosis
 @testable import Exploration
 
 /// Searches of the simulated broker.

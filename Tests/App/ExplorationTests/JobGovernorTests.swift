@@ -1,5 +1,6 @@
 import Testing
 
+@testable import Diagnosis
 @testable import Exploration
 @testable import Hosts
 

@@ -5,6 +5,7 @@ import Operations
 import TestSupport
 import Testing
 
+@testable import Diagnosis
 @testable import Exploration
 
 /// A known bug does not match a failure that lacks its evidence.

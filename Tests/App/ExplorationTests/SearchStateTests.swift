@@ -4,6 +4,7 @@ import Operations
 import Scenarios
 import Testing
 
+@testable import Diagnosis
 @testable import Exploration
 
 /// What a search plans, given the results that it has seen.

@@ -3,6 +3,7 @@ import Judging
 import Operations
 import Testing
 
+@testable import Diagnosis
 @testable import Exploration
 
 /// Crashes are named, grouped by cause, and matched against the track record.

@@ -6,6 +6,7 @@ import Report
 import Scenarios
 import Testing
 
+@testable import Diagnosis
 @testable import Exploration
 
 /// Violations are grouped into one finding per cause.

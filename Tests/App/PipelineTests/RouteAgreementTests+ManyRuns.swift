@@ -20,8 +20,8 @@ extension RouteAgreementTests {
     var lost = 0
     for kind in QueueKind.defaults {
       for cohort in summary.cohorts { lost += losses(kind, cohort.results, documents) }
-      for label in summary.matrix.columns { cells(kind, under: label, summary) }
     }
+    cells(of: summary)
     #expect(lost > 0, "the runs are all alike")
     let failures = results.reduce(0) { $0 + JUnitReport([$1]).text.count(of: "<failure ") }
     #expect(failures > 0 && JUnitReport(results).text.count(of: "<failure ") == failures)
@@ -48,19 +48,22 @@ extension RouteAgreementTests {
     return lost
   }
 
-  /// A cell of the matrix is the sum of those of the runs, and its violations are theirs.
-  private func cells(_ kind: QueueKind, under fault: String, _ all: CampaignSummary) {
-    let singles = all.runs(under: fault).map { CampaignSummary([CompareResult(run: $0)]) }
-    for guarantee in Guarantee.allCases {
-      let cell = all.matrix.cell(guarantee, kind, under: fault) ?? MatrixCell()
-      let alone = singles.compactMap { $0.matrix.cell(guarantee, kind, under: $0.labels[0]) }
-      #expect(cell.held == alone.reduce(0) { $0 + $1.held })
-      #expect(cell.unknown == alone.reduce(0) { $0 + $1.unknown })
-      #expect(cell.notExercised == alone.reduce(0) { $0 + $1.notExercised })
-      let violated = all.runs(under: fault).count { run in
-        run.queues(of: kind).contains { $0.finding(guarantee)?.judgement == .violated }
+  /// A cell counts the runs in which its guarantee failed.
+  private func cells(of summary: CampaignSummary) {
+    let table = summary.claims()
+    for column in table.columns {
+      for guarantee in Guarantee.allCases {
+        let failed = summary.results.filter { $0.run.identity.system == column.broker.stored }.count
+        { result in
+          (result.run.queues + (result.control?.queues ?? [])).contains {
+            $0.kind == column.kind && $0.violates(guarantee)
+          }
+        }
+        let cell = table.cell(.guarantee(guarantee), in: column)
+        #expect(
+          (cell.map { $0.count(.violated) + $0.count(.notPromised) } ?? 0) == failed, "\(guarantee)"
+        )
       }
-      #expect(cell.violated == violated, "\(guarantee) of \(kind) under \(fault)")
     }
   }
 }

@@ -138,15 +138,14 @@ import Testing
 
   /// Nothing is held in the matrix that was not in the run, and losses are counted in all pages.
   private func matrix(_ result: CompareResult, _ seed: UInt64) {
-    let summary = CampaignSummary([result])
+    let claims = ClaimResult.all(in: result)
     for kind in result.run.kinds {
       let queues = result.run.queues(of: kind)
       for guarantee in Guarantee.allCases {
-        let fault = summary.labels[0]
-        guard let cell = summary.matrix.cell(guarantee, kind, under: fault) else { continue }
+        let status = claims.first { $0.kind == kind && $0.claim == .guarantee(guarantee) }?.status
         let found = queues.compactMap { result.run.judgement.judgement(of: guarantee, for: $0) }
-        #expect(cell.violated > 0 ? found.contains(.violated) || result.control != nil : true)
-        if cell.held > 0, result.control == nil {
+        #expect(status != .violated || found.contains(.violated) || result.control != nil)
+        if status == .held {
           #expect(found.contains(.held) && !found.contains(.violated), "seed \(seed)")
         }
       }

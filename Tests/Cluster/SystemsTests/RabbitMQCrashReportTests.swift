@@ -32,6 +32,31 @@ import Testing
       search.found.first?.line.hasSuffix("maps:get/2 … in call from rabbit_fifo:apply/3") == true)
   }
 
+  @Test(
+    arguments: [
+      [
+        "** Reason for termination ==", "** {{badmatch,true},",
+        "    [{gm,flush,1,[{file,\"gm.erl\"}]}]}",
+      ],
+      [
+        "** Reason for termination = error:{badmatch,true}", "** Callback modules = [a]",
+        "** Stacktrace =", "**  [{gm,flush,1,[{file,\"gm.erl\"}]}]",
+      ],
+    ], ["<0.1.0>", "<0.11.0>"])
+  func aTerminationCountsUntilItsOwnCrashReportComes(notice: [String], reporter: String) {
+    let lines =
+      notice.map { "<0.1.0> " + $0 } + ["crasher:", "ancestors:"].map { reporter + " " + $0 }
+    var search = LogSearch(LogPattern.rabbitMQ, limit: 5, characters: 600)
+    search.take(Array(lines.joined(separator: "\n").utf8), time: { _ in nil })
+    search.finish(time: { _ in nil })
+    let found = TerminationNotice.merged(search.found, limit: 5)
+    #expect(
+      found.map(\.pattern) == Array(repeating: "crash-report", count: reporter == "<0.1.0>" ? 1 : 2)
+    )
+    let reason = #/exception exit: \{\{badmatch,true\}, ?\[\{gm,flush,1,/#
+    #expect(found[0].line.contains(reason) == (reporter != "<0.1.0>"))
+  }
+
   @Test func repeatedCrashesDoNotCrowdOutAnother() {
     let reasons = (1...9).map { "timeout \($0)" } + ["badmatch 1", "badmatch 2"]
     var search = LogSearch(LogPattern.rabbitMQ, limit: 2, characters: 600)

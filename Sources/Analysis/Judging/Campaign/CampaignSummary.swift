@@ -26,8 +26,8 @@ package struct CampaignSummary {
   package let doubles: Int
   /// What each of their runs says, controls included.
   let entries: [MatrixEntry]
-  /// The same by guarantee, kind and configuration.
-  package let matrix: GuaranteeMatrix
+  /// The labels of the configurations, controls included, in the order in which they came first.
+  package let columns: [String]
   /// The kinds of queue that any run has.
   package let kinds: [QueueKind]
   /// By directory, the messages that a run lost, where they are known.
@@ -55,8 +55,6 @@ package struct CampaignSummary {
       main.append(columns[next])
       next += 1
     }
-    var matrix = GuaranteeMatrix()
-    for entry in entries { matrix.add(entry) }
     var columnRuns: [String: [RunResult]] = [:]
     for (run, column) in zip(runs, columns) { columnRuns[column.label, default: []].append(run) }
 
@@ -64,7 +62,7 @@ package struct CampaignSummary {
     self.lost = lost
     self.unfinished = unfinished
     self.entries = entries
-    self.matrix = matrix
+    self.columns = columns.map(\.label).uniqued()
     self.columnRuns = columnRuns
     labels = main.map(\.label)
     cohorts = Self.cohorts(of: results, in: main)
@@ -83,7 +81,7 @@ package struct CampaignSummary {
     let groups = runs.grouped { Key(variant: $0.column.variant, system: $0.column.system) }
     return groups.map { group -> Cohort in
       let columns = group.map(\.column).uniqued()
-      let names = Readable.list(columns.map { $0.schedule ?? GuaranteeMatrix.noFault })
+      let names = Readable.list(columns.map { $0.schedule ?? ConfigurationIndex.noFault })
       let title = columns[0].variant.isEmpty ? names : "\(names) (\(columns[0].variant))"
       return Cohort(
         title: groups.count == 1 ? "" : title, results: group.map(\.result),
@@ -91,14 +89,14 @@ package struct CampaignSummary {
     }
   }
 
-  /// The runs of one column, controls included; nil stands for `GuaranteeMatrix.noFault`.
+  /// The runs of one column, controls included; nil stands for `ConfigurationIndex.noFault`.
   package func runs(under label: String?) -> [RunResult] {
-    columnRuns[label ?? GuaranteeMatrix.noFault] ?? []
+    columnRuns[label ?? ConfigurationIndex.noFault] ?? []
   }
 
   /// The columns that have faults, in the order in which they came first.
   package var faults: [String] {
-    matrix.columns.filter { runs(under: $0).first?.schedule.steps.isEmpty == false }
+    columns.filter { runs(under: $0).first?.schedule.steps.isEmpty == false }
   }
 
   /// Every two kinds of queue, the one that promises less first.
@@ -142,7 +140,6 @@ package struct CampaignSummary {
     run.kinds.map { kind -> MatrixEntry in
       MatrixEntry(
         run: name, kind: kind, fault: column.schedule == nil ? nil : column.label,
-        column: column.label,
         faultsProved: run.judgement.stepCourses.prefix(run.schedule.steps.count).map {
           !$0.isInDoubt
         }, isPartial: run.judgement.isPartial,

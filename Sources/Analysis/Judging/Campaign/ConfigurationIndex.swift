@@ -2,6 +2,9 @@ import Environment
 
 /// Groups runs by configuration, and labels each group with the settings in which it differs.
 package struct ConfigurationIndex {
+  /// The label of runs without a fault.
+  package static let noFault = "no fault"
+
   /// The runs of one configuration.
   package struct Column: Hashable, Sendable {
     /// Nil for runs without faults.
@@ -12,7 +15,7 @@ package struct ConfigurationIndex {
 
     /// Unique within its index.
     package var label: String {
-      let name = schedule ?? GuaranteeMatrix.noFault
+      let name = schedule ?? ConfigurationIndex.noFault
       return variant.isEmpty ? name : "\(name) (\(variant))"
     }
   }

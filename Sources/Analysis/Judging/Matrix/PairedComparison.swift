@@ -66,14 +66,3 @@ package struct PairedComparison: Hashable, Sendable {
     }
   }
 }
-
-extension MatrixEntry {
-  /// Whether the run violated a guarantee; nil if it did not put it to the test.
-  fileprivate func isViolated(_ guarantee: Guarantee) -> Bool? {
-    switch verdict(of: guarantee) {
-    case .violated: true
-    case .held: false
-    case .unknown, .notExercised, nil: nil
-    }
-  }
-}

@@ -14,6 +14,8 @@ package struct CompareResult: Hashable, Sendable {
   package var expectation: Expectation?
   /// The rules by which it was judged.
   package var rules = RulesVersion.current
+  /// What the run's files say about its violations; empty in the results of earlier releases.
+  package var causes: [ViolationCause] = []
 
   /// A comparison.
   package init(

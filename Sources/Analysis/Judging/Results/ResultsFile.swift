@@ -32,6 +32,7 @@ package enum ResultsFile {
       control: field("control", \.control, .optional(run(declared))),
       run: field("run", \.run, run(declared)))
     result.rules = try field("rules_version", \.rules, .rules, omitting: .possibility)
+    result.causes = try field("causes", \.causes, ViolationCause.listCodec, omitting: [])
     _ = try field(
       RunExtensions.key, { RunExtensions(guarantees: $0.addedGuarantees) }, .record,
       omitting: RunExtensions())

@@ -67,7 +67,7 @@ struct AssessmentOverview {
       chart.block, .overload(of: assessment.results.map(\.run)),
       .paragraph(LatencyCost(assessment)?.text ?? ""),
       .note(.text(chart.rows.isEmpty ? "" : conditions)),
-      RuleCoverage(of: assessment.results.map(\.run)).section(),
+      RuleCoverage(of: assessment.results.map(\.run)).section,
     ]
   }
 

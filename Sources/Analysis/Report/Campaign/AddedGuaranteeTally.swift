@@ -2,9 +2,9 @@ import Harness
 import Judging
 import Operations
 
-/// How the added guarantees came out over several runs, for reports without a matrix.
+/// How the added guarantees came out over several runs, as sentences.
 struct AddedGuaranteeTally {
-  private static let marks: [MatrixTable.Mark] = [.violated, .unknown, .held, .notExercised]
+  private static let words = ["violated", "unknown", "held", "not tested"]
 
   let runs: [RunResult]
 
@@ -18,14 +18,23 @@ struct AddedGuaranteeTally {
   }
 
   private func clause(about guarantee: Guarantee, of kind: QueueKind) -> String? {
-    let found = runs.compactMap { run -> MatrixTable.Mark? in
-      guard let type = run.queueTypes.first(where: { $0.kind == kind }) else { return nil }
-      return MatrixTable.Cell(guarantee, of: type, in: run, isLinked: false).mark
-    }
-    let counts = Self.marks.compactMap { mark -> String? in
-      let count = found.count(where: { $0 == mark })
-      return count == 0 ? nil : "\(mark.word) in \(Readable.counted(count, "run"))"
+    let found = runs.compactMap { $0.worstJudgement(of: [guarantee], for: kind)?.reportedName }
+    let counts = Self.words.compactMap { word -> String? in
+      let count = found.count(where: { $0 == word })
+      return count == 0 ? nil : "\(word) in \(Readable.counted(count, "run"))"
     }
     return counts.isEmpty ? nil : "\(kind.displayName) \(Readable.list(counts))"
+  }
+}
+
+extension RunResult {
+  /// The most serious judgement of any of the guarantees; nil if no checker judged one.
+  func worstJudgement(of guarantees: [Guarantee], for kind: QueueKind) -> Judgement? {
+    let all = queues(of: kind).flatMap { queue in
+      guarantees.compactMap { judgement.judgement(of: $0, for: queue) }
+    }
+    return all.first { $0 == .violated }
+      ?? all.first { if case .unknown = $0 { true } else { false } }
+      ?? all.first { $0 == .held } ?? all.first
   }
 }

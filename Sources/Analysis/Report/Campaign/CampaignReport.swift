@@ -41,15 +41,22 @@ package struct CampaignReport {
           .text(summary.incompleteness), .overload(of: summary.results.map(\.run)),
         ], body: body)
     }
+    let claims = summary.claims(links: links)
     if !summary.results.isEmpty {
-      var tables = summary.sections.map(\.block)
-      tables.insert(matrix, at: min(1, tables.count))
-      tables.append(RuleCoverage(of: summary.results.map(\.run)).section())
-      tables.append(ChangeList(summary.results.map(\.run)).section)
-      body += tables + [.section("Runs", [.table(runs)]), .page([threats])]
+      let rules = RuleCoverage(of: summary.results.map(\.run)).sentences.joined(separator: " ")
+      body += [
+        .section("Claims", id: "claims", claims.blocks + [.text(rules)]),
+        .section("Violations", id: "violations", [claims.violationBlock]),
+      ]
+      body += claims.comparison.sections + summary.sections.map(\.block)
+      body += [
+        ChangeList(summary.results.map(\.run)).section, .section("Runs", [.table(runs)]),
+        .page([threats]),
+      ]
     }
+    let facts = Block.list(texts: summary.conclusions + summary.doubts)
     return Document(
-      summary.title, opening: [.list(texts: summary.conclusions), .drawing(dots)], body: body)
+      summary.title, opening: claims.answerBlocks + [facts, .drawing(dots)], body: body)
   }
 
   /// What each run lost, in one look.
@@ -60,26 +67,6 @@ package struct CampaignReport {
       "figure", [:],
       joining: [.tag("figcaption", [:], "Lost messages, one dot per run")]
         + pictures)
-  }
-
-  private var matrix: Block {
-    let matrices = MatrixTable.tables(summary)
-    let tables = matrices.map { matrix -> Block in
-      let columns = matrix.groups.flatMap { group in
-        group.queues.map { DataTable.Column.label("\(group.title): \($0)") }
-      }
-      let rows = matrix.rows.map { [$0.guarantee.rawValue] + $0.cells.joined().map(\.words) }
-      return .table(DataTable("", ["guarantee"] + columns, texts: rows))
-    }
-    let legend =
-      "Held: tested in this many runs, with no violation. Violated: in how many of the runs. "
-      + "* required by the plan. The table above bounds the rate of violations."
-    return .section(
-      "Guarantees by scenario and queue type",
-      [
-        .page(
-          matrices.map { .drawing(MatrixMarkup($0).markup) }, otherwise: [.text(legend)] + tables)
-      ])
   }
 
   private var runs: DataTable {
@@ -99,12 +86,5 @@ package struct CampaignReport {
   private var threats: Block {
     let items = summary.results.flatMap { ThreatsToValidity($0).items }.uniqued()
     return .section("Threats to validity", [.list(items.map(RichText.init(markdown:)))])
-  }
-}
-
-extension MatrixTable.Cell {
-  /// The cell without markup.
-  fileprivate var words: String {
-    mark.word + (note.isEmpty ? "" : " " + note) + (isRequired ? " *" : "")
   }
 }

@@ -57,37 +57,15 @@ extension CampaignSection {
 }
 
 extension CampaignSummary {
-  /// All tables but the matrix; those without rows are left out.
+  /// The statistics; those without rows are left out.
   var sections: [CampaignSection] {
-    [strongest, pairings, lossRates, repeats, figures].filter { !$0.rows.isEmpty }
+    [pairings, lossRates, repeats].filter { !$0.rows.isEmpty }
   }
 
   /// The runs without results; nil if there are none.
   var unfinishedSection: CampaignSection? {
     if unfinished.isEmpty { return nil }
     return CampaignSection(unfinished)
-  }
-
-  /// By schedule and kind, the strongest guarantee that held.
-  private var strongest: CampaignSection {
-    let ladder = Readable.list(GuaranteeLadder.rungs.map(\.rawValue))
-    return CampaignSection(
-      title: "The strongest guarantee that held",
-      intro: "From weakest to strongest: \(ladder). A guarantee counts only if it and all weaker "
-        + "ones were tested and never violated. Shown are the number of runs that tested it and "
-        + "the upper bound on its rate of violations (exact, 95 % confidence).",
-      headings: ["scenario"] + kinds.map(\.displayName), figuresFrom: kinds.count + 1,
-      rows: matrix.columns.map { column in [column] + kinds.map { strongest($0, under: column) } })
-  }
-
-  private func strongest(_ kind: QueueKind, under fault: String?) -> String {
-    guard let rung = matrix.strongest(kind, under: fault),
-      let cell = matrix.cell(rung, kind, under: fault), let bound = cell.upperBound
-    else {
-      let isThere = runs(under: fault).contains { !$0.queues(of: kind).isEmpty }
-      return isThere ? "none of them" : Readable.absent
-    }
-    return "\(rung.rawValue) (\(Readable.counted(cell.held, "run")), ≤ \(Readable.share(bound)))"
   }
 
   /// The kinds side by side: in how many runs one of two violated what the other one kept.
@@ -179,52 +157,5 @@ extension CampaignSummary {
   private static func words(_ interval: ClosedRange<Double>?) -> String {
     guard let interval else { return Readable.absent }
     return "\(Readable.share(interval.lowerBound)) to \(Readable.share(interval.upperBound))"
-  }
-
-  /// What was counted, one value a run.
-  private var figures: CampaignSection {
-    let names: [MeasureName] =
-      [.confirmed, .lost, .flaggedRepeats, .unflaggedRepeats, .undecided]
-      + MeasureCatalogue.keyFigures
-    return CampaignSection(
-      title: "Counts per run",
-      intro: "One value per run, in order; the range if there are more than five. Duplicate "
-        + "deliveries are counted by their redelivered flag: set, missing, or undecided (missing, "
-        + "but the broker may have sent that copy first). The longest outage is the longest time "
-        + "without a confirm while clients published; confirms of lost messages count.",
-      headings: [
-        "scenario", "queue type", "confirmed", "lost", "duplicates, flag set", "flag missing",
-        "undecided",
-      ] + MeasureCatalogue.keyFigures.map(\.label),
-      figuresFrom: 2,
-      rows: matrix.columns.flatMap { column -> [[String]] in
-        let runs = runs(under: column)
-        return kinds.compactMap { kind -> [String]? in
-          let runs = runs.filter { !$0.queues(of: kind).isEmpty }
-          if runs.isEmpty { return nil }
-          return [column, kind.displayName] + names.map { name in values(name, kind, runs) }
-        }
-      })
-  }
-
-  private func values(_ name: MeasureName, _ kind: QueueKind, _ runs: [RunResult]) -> String {
-    let values = runs.map { run in
-      // All that was surely lost, however; nothing where a run cannot tell.
-      name == .lost
-        ? RunLosses(run, kind).map { MeasureValue.count($0.lost) } : run.figure(name, of: kind)
-    }
-    if values.count <= 5 { return values.map(Readable.figure).joined(separator: " · ") }
-    let counts = values.compactMap { value -> Int? in
-      if case .count(let count) = value { count } else { nil }
-    }
-    if let least = counts.min(), let most = counts.max() {
-      return least == most
-        ? Readable.count(least) : "\(Readable.count(least)) to \(Readable.count(most))"
-    }
-    let durations = values.compactMap { value -> Duration? in
-      if case .duration(let duration) = value { duration } else { nil }
-    }
-    guard let least = durations.min(), let most = durations.max() else { return Readable.absent }
-    return "\(Readable.duration(least)) to \(Readable.duration(most))"
   }
 }

@@ -29,6 +29,22 @@ extension CampaignSummary {
     return sentences.filter { !$0.isEmpty }
   }
 
+  /// `links` leads to the report of each run.
+  func claims(links: RunReportLinks = RunReportLinks(paths: [:])) -> ClaimTable {
+    ClaimTable(zip(results, labels).map { ClaimRun($0, scenario: $1, link: links.url(of: $0)) })
+  }
+
+  /// The cause and the next step of each inconclusive run, each once.
+  var doubts: [String] {
+    let all = zip(results, labels).compactMap { result, label in
+      result.verdict == .unknown ? DoubtAdvice(result).map { (label: label, advice: $0) } : nil
+    }
+    return all.grouped { [$0.label, $0.advice.step] }.map { same in
+      "Inconclusive in \(Readable.counted(same.count, "run")) of \(same[0].label). "
+        + "\(same[0].advice.cause) \(same[0].advice.step)"
+    }
+  }
+
   /// How many runs have no results; empty if all have.
   var incompleteness: String {
     if unfinished.isEmpty { return "" }
@@ -73,8 +89,9 @@ extension CampaignSummary {
 
   /// What was violated though no verdict depends on it.
   func unasked(in cohort: Cohort) -> String {
+    let guarantees = Guarantee.all(including: results.flatMap(\.run.guarantees))
     let clauses = kinds.flatMap { kind in
-      matrix.guarantees.compactMap { guarantee -> String? in
+      guarantees.compactMap { guarantee -> String? in
         let count = cohort.results.count { result in
           result.run.queues(of: kind).contains {
             $0.finding(guarantee)?.judgement == .violated && !$0.decides(guarantee)

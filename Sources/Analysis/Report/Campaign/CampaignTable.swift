@@ -16,12 +16,18 @@ package struct CampaignTable {
 
   /// The table and the totals below it, with a newline at the end.
   package var text: String {
-    var parts: [Block] = results.isEmpty ? [] : [.table(table), .list(totals)]
+    var parts: [Block] = results.isEmpty ? [] : [.table(table), .list(totals)] + claims
     if let application = summary.applicationBlocks { parts = application }
     if let section = summary.unfinishedSection {
       parts += [section.block, .text(summary.incompleteness)]
     }
     return parts.isEmpty ? "No runs.\n" : parts.markdown() + "\n"
+  }
+
+  private var claims: [Block] {
+    let claims = summary.claims()
+    return claims.terminalBlocks(isBrief: true, isNarrow: false) + [claims.violationBlock]
+      + claims.conclusions.map(Block.text) + [.list(texts: summary.doubts)]
   }
 
   private var table: DataTable {

@@ -122,16 +122,19 @@ package enum ReportStyle {
       tbody th.part { padding-left: 1.6rem; }
       table.summary { width: auto; min-width: 60%; font-size: 1rem; }
       table.compact { width: auto; }
-      table.matrix th, table.matrix td { border: 1px solid var(--line); }
-      table.matrix thead th { text-align: center; }
-      table.matrix tbody th { min-width: 9rem; }
-      table.matrix td { text-align: center; vertical-align: middle; padding: .3rem .25rem; }
-      table.matrix td.held { background: var(--good-tint); color: var(--good); }
-      table.matrix td.violated { background: var(--bad-tint); color: var(--bad);
+      .answers { display: grid; grid-template-columns: repeat(auto-fit, minmax(17rem, 1fr));
+        gap: .5rem; margin: .5rem 0; }
+      .answer { border-left: 4px solid currentColor; border-radius: 4px; padding: .45rem .7rem;
+        background: var(--raised); line-height: 1.35; }
+      .answer p { margin: .2rem 0 0; color: var(--ink); font-size: .875rem; }
+      table.claims tbody th { min-width: 14rem; }
+      table.claims tbody th .note { display: inline; white-space: nowrap; font-size: .75rem; }
+      table.claims td { min-width: 7.5rem; color: var(--muted); }
+      table.claims td .note { display: block; font-size: .75rem; }
+      table.claims td.held { color: var(--good); }
+      table.claims td.violated { background: var(--bad-tint); color: var(--bad);
         font-weight: 650; }
-      table.matrix td.unknown { background: var(--doubtful-tint); color: var(--doubtful); }
-      table.matrix td.idle { color: var(--muted); }
-      table.matrix td a { color: inherit; }
+      table.claims td a { color: inherit; }
 
       """)
 
@@ -216,13 +219,16 @@ package enum ReportStyle {
         table.summary { font-size: .8rem; }
         table.summary th, table.summary td { padding-inline: .2rem; white-space: normal; }
         table.summary tbody th.part { padding-left: .7rem; }
-        table.matrix, table.matrix .note { font-size: .8rem; }
-        table.matrix tbody th { min-width: 6.5rem; }
-        table.matrix tbody td { padding: .3rem .1rem; }
-        table.matrix thead tr + tr th { writing-mode: vertical-rl; padding: .4rem .1rem;
-          text-align: left; vertical-align: bottom; }
-        table.matrix .word { position: absolute; width: 1px; height: 1px; overflow: hidden;
-          clip-path: inset(50%); }
+        .answers { gap: .35rem; }
+        .answer { padding: .3rem .5rem; font-size: .875rem; line-height: 1.25; }
+        .answer p { font-size: .8rem; margin-top: .1rem; }
+        table.claims thead { display: none; }
+        table.claims, table.claims tbody { display: block; }
+        table.claims tr { display: flex; flex-wrap: wrap; border-bottom: 1px solid var(--line); }
+        table.claims tbody th { flex-basis: 100%; border: 0; }
+        table.claims td { flex: 1 0 30%; min-width: 0; border: 0; }
+        table.claims td::before { content: attr(data-column); display: block; color: var(--ink);
+          font-size: .75rem; font-weight: 400; }
         dl.facts { grid-template-columns: 1fr; gap: 0; }
         dl.facts dd { margin-bottom: .5rem; }
       }

@@ -74,56 +74,6 @@ struct FigureSections {
     }
   }
 
-  // MARK: Guarantees
-
-  var guarantees: [Block] {
-    let types = run.queueTypes
-    if types.isEmpty { return [] }
-    var rows = FigureTable(run).guarantees.map { guarantee in
-      [RichText.text(guarantee.rawValue)] + types.map { cell(guarantee, of: $0) } + [
-        RichText.text(guarantee.facts.promise)
-      ]
-    }
-    let verdicts = types.map { RichText(run.verdictCell(of: $0)) }
-    rows.append([.text("verdict").toned(.strong)] + verdicts + [RichText()])
-    let legend =
-      "* required: the verdict depends on it. + claimed: only a violation affects the verdict. "
-      + "Not tested: this run could not have violated it. No claim: the plan requires nothing."
-    return [
-      .table(DataTable("", ["guarantee"] + run.typeColumns + [.meaning], rows: rows)),
-      .note(.text(legend)),
-      .section("Held", [.list(texts: held)]),
-    ]
-  }
-
-  private func cell(_ guarantee: Guarantee, of type: QueueTypeResult) -> RichText {
-    let finding = type.finding(guarantee)
-    let isRequired = type.queues.contains { $0.required.contains(guarantee) }
-    let isClaimed = type.queues.contains { $0.claimed.contains(guarantee) }
-    let decides = type.queues.contains { $0.decides(guarantee) }
-    // One queue of the type may claim what another has violated.
-    let claim = !decides && finding?.judgement == .violated ? ", not required" : "+"
-    let mark = isRequired ? "*" : isClaimed ? claim : ""
-    return .text(finding.words + mark).toned(finding.tone(isRequired: decides))
-  }
-
-  /// What required guarantees were held over: `held` alone does not say how much it proves.
-  private var held: [String] {
-    run.guarantees.compactMap { guarantee -> String? in
-      let parts = run.queues.compactMap { queue -> String? in
-        guard queue.required.contains(guarantee), let finding = queue.finding(guarantee),
-          finding.judgement == .held, !finding.exerciseWords.isEmpty
-        else { return nil }
-        return "\(run.label(of: queue)) \(finding.exerciseWords)"
-      }
-      if parts.isEmpty { return nil }
-      let shown = run.hasBehaviours ? Array(parts.prefix(2)) : parts
-      let rest = parts.count - shown.count
-      let more = rest > 0 ? ["and " + Readable.counted(rest, "more queue")] : []
-      return "\(guarantee.rawValue): \((shown + more).joined(separator: "; "))"
-    }
-  }
-
   // MARK: Ledger
 
   /// The outcomes with their sum, the anomalies, and whether the totals reconcile.

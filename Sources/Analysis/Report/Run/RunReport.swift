@@ -14,6 +14,7 @@ package struct RunReport {
   private let files: [ReportFile]
   private let scenarioSummary: String?
   private let counterexamples: [MinimalWitness]
+  private let claims: ClaimTable
 
   private var run: RunResult { result.run }
 
@@ -32,6 +33,7 @@ package struct RunReport {
     self.files = files
     self.scenarioSummary = scenarioSummary
     self.counterexamples = counterexamples
+    claims = ClaimTable(result)
   }
 
   package var html: String { document.html(status: result.verdict.rawValue + ": ") }
@@ -57,8 +59,9 @@ package struct RunReport {
     let opening = Block.text(PlainSummary(result).text)
     return Document(
       run.titleLine,
-      opening: [opening] + (ApplicationSection(run)?.blocks ?? []),
-      body: results + closing
+      opening: [opening] + causes + (ApplicationSection(run)?.blocks ?? []),
+      body: [claimSection(claims.terminalBlocks(isBrief: false, isNarrow: true))] + results
+        + closing
     ).text(style) + "\n"
   }
 
@@ -67,24 +70,34 @@ package struct RunReport {
     let scope = ["run \(identity.name)", "seed \(identity.seedText)", identity.startText]
     return Document(
       "\(run.subjectInTitle) of \(identity.systemText) in the scenario “\(scenario)”",
-      scope: scope.compactMap(\.self).joined(separator: " · "), opening: opening, details: sections)
+      scope: scope.compactMap(\.self).joined(separator: " · "), opening: opening,
+      body: [claimSection(claims.blocks + [.page(run.vendorPromises)])], details: sections)
+  }
+
+  /// The broker's figures count an application's losses as allowed, and its retries as nothing.
+  private var showsQueues: Bool { run.applicationKind == nil }
+
+  private func claimSection(_ table: [Block]) -> Block {
+    let rules = RuleCoverage(of: [run]).sentences.joined(separator: " ")
+    return .section("Claims", id: "claims", (showsQueues ? table : []) + [.text(rules)])
+  }
+
+  /// What the violations mean and where they come from, or why the run is inconclusive.
+  private var causes: [Block] {
+    let advice = result.verdict == .unknown ? DoubtAdvice(result) : nil
+    return [
+      .paragraph(advice.map { .text($0.cause + " ") + .strong("Next step: " + $0.step) } ?? ""),
+      showsQueues ? claims.violationBlock : .text(nil),
+    ]
   }
 
   private var sections: [Block] {
     let (figures, events) = (FigureSections(run: run), EventSections(run: run))
     let violations = ViolationSection(
       run: run, traces: traces, gap: gap, counterexamples: counterexamples)
-    // The broker's figures count an application's losses as allowed, and its retries as nothing.
-    let showsQueues = run.applicationKind == nil
-    let matrix: [Block] =
-      run.queues.isEmpty
-      ? [] : [.drawing(MatrixMarkup(MatrixTable(result)).markup)] + run.vendorPromises
     let threats = ThreatsToValidity(result).items.map(RichText.init(markdown:))
     return [
       ChangeList([run]).section,
-      .section(
-        "Guarantees under these faults", id: "matrix",
-        showsQueues ? [.page(matrix, otherwise: figures.guarantees)] : []),
       .section("Results by queue type", id: "queues", showsQueues ? figures.counts : []),
       .section(
         "Throughput and latency", id: "time", TimeSection(run: run, traces: traces, gap: gap).blocks
@@ -97,7 +110,6 @@ package struct RunReport {
       .section(
         "Steps before each failure", id: "steps", StepSection(run: run, traces: traces).blocks),
       .section("Behaviours", id: "behaviours", BehaviourSection(run).blocks),
-      RuleCoverage(of: [run]).section(),
       .section("Broker crashes", id: "crashes", events.crashes),
       .section("Not tested or unknown", id: "open", openFindings),
       .section("Threats to validity", id: "threats", [.list(threats)]),
@@ -139,6 +151,7 @@ package struct RunReport {
       .page(
         [.banner("\(verdict.symbol) \(bannerTitle)", verdict.tone, answer)],
         otherwise: [.banner("Verdict: \(verdict.rawValue)", verdict.tone, answer)]),
+    ] + causes + [
       .section("The application", ApplicationSection(run)?.blocks ?? []),
       FailedQueues(run: run).table, overview(summary), .overload(of: [run]),
       .note(.text(run.applicationKind == nil ? summary.notTested ?? "" : "")),

@@ -4,7 +4,7 @@ import Harness
 import Judging
 import Operations
 
-/// The one-sentence answer of a run: what was violated first, what is unknown last.
+/// The one-sentence answer of a run: what decides its verdict comes first.
 struct Headline {
   private let result: CompareResult
   private let types: [QueueTypeResult]
@@ -28,13 +28,17 @@ struct Headline {
     let invariant = simulatorClause
     var clauses = invariant.map { [$0] } ?? []
     if !lossy.isEmpty { clauses.append(losses(of: lossy)) }
-    clauses += alwaysReported + unrecoveredClients
-    let isFirst = clauses.isEmpty
+    // A valid run opens with what held, and its other findings follow.
+    let isValid = result.verdict == .valid
+    let symptoms = alwaysReported + unrecoveredClients
+    if !isValid { clauses += symptoms }
+    let isFirst = clauses.isEmpty && (!isValid || symptoms.isEmpty)
     let other = violations.first { violation in
-      !violation.isAlwaysReported && (isFirst || violation.isRequired)
+      !violation.isAlwaysReported && (isFirst && !violation.isAboutLogs || violation.isRequired)
         && (lossy.isEmpty || !violation.isLoss) && (invariant == nil || !violation.isAboutLogs)
     }
-    if let other { clauses.append(clause(about: other, isFirst: isFirst)) }
+    let remark = other.map { [clause(about: $0, isFirst: isFirst && !isValid)] } ?? []
+    if !isValid { clauses += remark }
     if let failure = result.hostFailure { clauses.append("the run is incomplete: " + failure) }
     if let control = result.control, control.verdict != .valid {
       clauses.append("the control run without faults was \(control.verdict.rawValue)")
@@ -49,6 +53,10 @@ struct Headline {
           : "the run is inconclusive, and this program cannot check \(foreign)")
     }
     clauses += remainder(types.filter { Self.lost($0) == 0 }, isBrief: !lossy.isEmpty)
+    if result.verdict != .invalid {
+      clauses += run.unexplainedCrashes.prefix(1).map { $0.clause + ", which no fault explains" }
+    }
+    if isValid { clauses += symptoms + remark }
     return (1...max(1, clauses.count)).reversed().map { count in
       Readable.sentence(Readable.printable(clauses.prefix(count).joined(separator: "; "))) + "."
     }
@@ -129,7 +137,7 @@ struct Headline {
     var text = violation.clause
     if !violation.isAboutLogs { text += " in \(run.name(of: violation.kind)) queues" }
     if isFirst, let timing = violation.timing(among: run.faultSpans) { text += " " + timing }
-    return violation.isRequired ? text : text + " (this does not affect the verdict)"
+    return violation.isRequired ? text : text + ", which is allowed under this plan"
   }
 
   /// The queue types without a definite loss.

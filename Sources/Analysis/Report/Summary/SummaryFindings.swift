@@ -18,6 +18,9 @@ struct SummaryFindings {
   private let unknowns: [String]
   private let warning: String?
   private let excusedLosses: [String]
+  /// The most serious violation that is a known bug, or resembles one.
+  private let known: ClaimViolation?
+  private let advice: DoubtAdvice?
   /// How much is left to `--verbose` in any layout.
   private let omitted: (violations: Int, others: [String])
   private var run: RunResult { result.run }
@@ -32,6 +35,8 @@ struct SummaryFindings {
     logs = shown.first { $0.isAboutLogs }
     faults = run.faultSpans
     unknowns = Self.unknowns(in: run)
+    known = ClaimTable(result).violations.first { !$0.bugs.isEmpty || $0.cause?.lead != nil }
+    advice = result.verdict == .unknown ? DoubtAdvice(result) : nil
     let remarks = run.remarks
     let own = run.warnings.first { !$0.spoilsRun && [.leftovers, .other].contains($0.kind) }
     warning = own?.text ?? (run.verdict == .invalid ? nil : remarks.first)
@@ -51,14 +56,14 @@ struct SummaryFindings {
     var lines = faultLine(layout)
     for (index, violation) in violations.prefix(shown).enumerated() {
       lines += layout.paragraph(
-        sentence(about: violation), tone: violation.isRequired ? .bad : .doubtful, rest: "    ")
+        sentence(about: violation), tone: violation.isRequired ? .bad : .plain, rest: "    ")
       if index < examples, violation.isRequired {
         lines += example(of: violation, layout)
       } else if index == 0, namesBehaviours {
         lines += groupLines(about: violation, layout)
       }
     }
-    lines += logLines(layout) + unknownLines(layout) + controlLines(layout)
+    lines += causeLines(layout) + logLines(layout) + unknownLines(layout) + controlLines(layout)
     lines += excusedLosses.flatMap { layout.paragraph($0) }
     if let limits = run.linearizabilityLimits, !namesBehaviours {
       lines += layout.paragraph(limits, tone: .faint)
@@ -142,6 +147,13 @@ struct SummaryFindings {
     return detail(oneOf: wordings, limit: run.hasBehaviours ? 8 : 5, layout)
   }
 
+  private func causeLines(_ layout: SummaryLayout) -> [String] {
+    guard let known else { return [] }
+    let whole = ([known.consequence] + known.causeLines.map(\.plainText)).joined(separator: " ")
+    let brief = "\(known.consequence) (\(Readable.sentence(known.briefCause)).)"
+    return layout.paragraph(oneOf: [whole, brief, ""], limit: layout.isCompact ? 2 : 4)
+  }
+
   private func logLines(_ layout: SummaryLayout) -> [String] {
     guard let logs else { return [] }
     let measures = run.queues(of: logs.kind).first?.measures ?? []
@@ -151,10 +163,13 @@ struct SummaryFindings {
       return "\(Readable.count(count)) \(name)"
     }
     let total = Readable.counted(max(1, logs.finding.violations), "line")
+    let isExpected = !logs.isRequired && run.logsOnlyNotices
     let title = layout.list(
       patterns.isEmpty ? [total] : patterns,
-      title: "Broker errors (clean-logs\(logs.isRequired ? "" : ", not required"))",
-      tone: logs.isRequired ? .bad : .doubtful)
+      title: isExpected
+        ? "Log entries that the faults explain"
+        : "Broker errors (clean-logs\(logs.isRequired ? "" : ", not required"))",
+      tone: isExpected ? .faint : logs.isRequired ? .bad : .doubtful)
     return title
       + run.crashGroups.prefix(layout.isCompact ? 0 : 3).flatMap {
         layout.paragraph($0.line, first: "  ", rest: "    ")
@@ -162,9 +177,14 @@ struct SummaryFindings {
   }
 
   private func unknownLines(_ layout: SummaryLayout) -> [String] {
-    guard let reason = unknowns.first else { return [] }
+    guard let reason = advice?.cause ?? unknowns.first else { return [] }
     let count = unknowns.count > 1 ? " (1 of \(Readable.count(unknowns.count)) reasons)" : ""
-    let wordings = ["Unknown\(count): \(Self.ended(reason))", "Part of the result is unknown."]
+    let step = advice.map { " " + $0.step } ?? ""
+    let wordings = [
+      "Unknown\(count): \(Self.ended(reason))\(step)",
+      "Unknown\(count): \(Readable.shortened(reason, to: 300))\(step)",
+      "Part of the result is unknown.",
+    ]
     return layout.paragraph(oneOf: wordings, limit: layout.isCompact ? 1 : 8, tone: .doubtful)
   }
 

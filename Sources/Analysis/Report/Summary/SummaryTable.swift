@@ -68,14 +68,19 @@ struct SummaryTable {
   }
 
   private func worst(of guarantees: [Guarantee], in type: QueueTypeResult) -> TextTable.Cell {
-    let marks = guarantees.map { MatrixTable.Cell($0, of: type, in: run, isLinked: false).mark }
-    let order: [(mark: MatrixTable.Mark, tone: Tone)] = [
-      (.violated, .bad), (.unknown, .doubtful), (.notExercised, .faint), (.held, .good),
-    ]
-    guard let found = order.first(where: { marks.contains($0.mark) }) else {
-      return TextTable.Cell(text: MatrixTable.Mark.notJudged.word, tone: .faint)
+    let each = guarantees.compactMap { run.worstJudgement(of: [$0], for: type.kind) }
+    // One that held must not stand for another that was not tested.
+    let worst = run.worstJudgement(of: guarantees, for: type.kind).map { worst in
+      worst == .held ? each.first { $0 != .held } ?? worst : worst
     }
-    return TextTable.Cell(text: found.mark.word, tone: found.tone)
+    let tone: Tone =
+      switch worst {
+      case .violated?: .bad
+      case .unknown?: .doubtful
+      case .held?: .good
+      case .notExercised?, nil: .faint
+      }
+    return TextTable.Cell(text: worst?.reportedName ?? "not checked", tone: tone)
   }
 
   private func row(

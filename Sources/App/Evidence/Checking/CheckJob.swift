@@ -1,3 +1,4 @@
+import Diagnosis
 import Program
 package import RunFiles
 import CanonicalJSON
@@ -134,6 +135,7 @@ package struct CheckJob: Sendable {
     }
     let warnings = [result.control, result.run].compactMap(\.self).flatMap(\.warnings)
     try refuse(warnings.first { $0.kind == .truncated }?.text)
+    if input.isRun { result.causes = RunDiagnosis.causes(of: result, in: input.location) }
     // Of several reports each says which file it is about.
     if isOneOfMany { answer.text.append(Readable.printable("== \(input.name)")) }
     answer.text.append(text(of: result, about: input))

@@ -1,3 +1,4 @@
+import Diagnosis
 import Capabilities
 import Evidence
 import Healing
@@ -242,6 +243,9 @@ package final class RunWorker: Sendable {
 
   /// Writes results.json and the reports. A failure leaves the verdict as it is.
   private func writeReports(of outcome: inout RunRequest.Outcome) async {
+    outcome.result.causes = await onOwnThread { [result = outcome.result] in
+      RunDiagnosis.causes(of: result, in: result.run.identity.directory)
+    }
     let result = outcome.result
     outcome.writeError = await onOwnThread { ResultFiles.write(result) }
     if let error = outcome.writeError {

@@ -1,3 +1,4 @@
+import Diagnosis
 import Judging
 import Scenarios
 

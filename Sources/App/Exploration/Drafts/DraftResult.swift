@@ -1,3 +1,4 @@
+package import Diagnosis
 package import Coverage
 import Report
 import Execution
@@ -64,15 +65,8 @@ package struct DraftResult: Sendable {
   }
 
   private init(_ found: RunFindings, among guarantees: [Guarantee]) {
-    for violation in found.violations
-    where violation.exemption == .documentedLoss && !documented.contains(violation.signature) {
-      documented.append(violation.signature)
-    }
-    findings = TrialFinding.grouping(
-      found.violations.filter { $0.exemption == nil }, among: guarantees)
-    for crash in found.crashes where !shows(crash.signature) {
-      findings += TrialFinding.grouping([crash])
-    }
+    let failures = RunFailures(found, among: guarantees)
+    (findings, documented) = (failures.findings, failures.documented)
     doubt = found.inconclusive
     if findings.isEmpty { inconclusive = doubt }
   }

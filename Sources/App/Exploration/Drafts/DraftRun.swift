@@ -1,3 +1,4 @@
+import Diagnosis
 import Capabilities
 import Coverage
 import Execution

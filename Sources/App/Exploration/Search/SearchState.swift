@@ -1,3 +1,4 @@
+import Diagnosis
 import Environment
 import Harness
 import Judging

@@ -1,10 +1,12 @@
+import Diagnosis
 import Planning
 import Program
 import Environment
+import Execution
 import Generation
 import Harness
 package import Judging
-import Operations
+package import Operations
 import Store
 
 /// A stored run that shows the failure.
@@ -93,5 +95,19 @@ package struct FailingRun: Sendable {
       observation.failingGroups = queues.map { plan.group(of: $0).id }
     }
     return observation
+  }
+}
+
+extension FailingRun {
+  package func brokerLog(of node: NodeID) -> [String]? {
+    LogFile.brokerLog(of: node, in: directory).flatMap(lines(ofLog:))
+  }
+
+  func logFiles(of node: NodeID) -> [String] { LogFile.paths(of: node, in: directory) }
+
+  /// The log of a shared cluster may begin with earlier runs, whose lines are left out.
+  func lines(ofLog path: String) -> [String]? {
+    let start = result.clusterDirectory.map { _ in result.run.identity.startedAtUnixNanoseconds }
+    return LogFile.lines(of: path).map { LogFile.lines($0, since: start) }
   }
 }

@@ -1,3 +1,4 @@
+import Diagnosis
 import Coverage
 import Simulator
 import Report

@@ -123,6 +123,16 @@ function unfoldTarget() {
   if (card) card.querySelector("details").open = true;
 }
 
+// The page may have been written long before it is read.
+function showOverdue() {
+  const notice = document.getElementById("overdue");
+  if (notice) notice.hidden = Date.now() / 1000 <= Number(notice.dataset.due);
+}
+
+showOverdue();
+setInterval(showOverdue, 60000);
+all("details.fold").forEach((fold) => (fold.open = false));
+addEventListener("beforeprint", () => all("details.fold").forEach((fold) => (fold.open = true)));
 unfoldTarget();
 addEventListener("hashchange", unfoldTarget);
 const root = storeRoot();

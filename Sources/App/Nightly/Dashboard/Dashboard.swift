@@ -8,14 +8,15 @@ package enum Dashboard {
   package static let nightsShown = 30
 
   /// Writes the index, and the pages of those recent nights that have `changed`. Both lists of
-  /// nights are oldest first.
+  /// nights are oldest first. `all` has every night of the store, if there are earlier ones.
   package static func write(
-    recent: [NightSummary], earlier: [NightID], changed: [NightID], in store: NightStore
+    recent: [NightSummary], earlier: [NightID], changed: [NightID], all: [Night]? = nil,
+    in store: NightStore
   ) throws {
     for summary in recent where changed.contains(summary.night.plan.id) {
       try writePages(of: summary, in: store)
     }
-    try write(IndexPage(recent: recent, earlier: earlier).text, in: store.path)
+    try write(IndexPage(recent: recent, earlier: earlier, all: all).text, in: store.path)
   }
 
   /// Writes a night's page with its own assets, so that the directory can be copied on its own.

@@ -17,19 +17,18 @@ struct FindingCard {
       (finding.status == .notSeenAgain ? "Not seen again" : advice.kind).map {
         DashboardPage.badge($0, style: style)
       } ?? Markup()
-    let link = Markup.tag("a", ["href": address], Markup(finding.sentence))
+    let link = Markup.tag("a", ["href": address], Markup(advice.consequence ?? finding.sentence))
     var content = [Markup.tag("h3", [:], kind, link)]
+    if advice.consequence != nil { content.append(DashboardPage.paragraph(finding.sentence)) }
     for other in group.findings.dropFirst() {
       content.append(.tag("p", ["id": Self.anchor(of: other)], Markup(other.sentence)))
     }
     content.append(DashboardPage.paragraph(finding.occurrence, style: "note"))
-    if finding.failsNight, let reason = advice.reason {
-      content.append(DashboardPage.paragraph(reason))
-    }
+    content.append(advice.causeLines.map(Block.paragraph).markup())
     content.append(DashboardPage.paragraph(advice.instruction, style: "step"))
     let lines = advice.commands.map { advice.step == .accept ? "- " + $0 : $0 }
     if !lines.isEmpty { content.append([Block.code(lines)].markup()) }
-    content.append(.tag("details", [:], joining: details(advice) + evidence))
+    content.append(.tag("details", [:], joining: details + evidence))
     let words = group.findings.flatMap { [$0.id, $0.title, $0.detail, $0.sentence] }
     var terms = FilterTerms(
       text: words + [advice.kind ?? ""] + finding.cell.searchTerms,
@@ -38,11 +37,8 @@ struct FindingCard {
     return terms.tag("article", id: anchor, style: "finding " + style, content)
   }
 
-  private func details(_ advice: FindingAdvice) -> [Markup] {
+  private var details: [Markup] {
     var content = [Markup.tag("summary", [:], "Details")]
-    if !finding.failsNight, let reason = advice.reason {
-      content.append(DashboardPage.paragraph(reason))
-    }
     for member in group.findings {
       let facts = [member.title, "first seen in \(member.firstSeen)", "ID " + member.id]
       content.append(DashboardPage.paragraph(member.detail))

@@ -11,9 +11,11 @@ struct IndexPage {
   private let earlier: [NightID]
   private let nights: [NightID]
   private let histories: [CellHistory]
+  private let coverage: CoverageHistory
 
-  /// Both lists are oldest first.
-  init(recent: [NightSummary], earlier: [NightID]) {
+  /// The lists are oldest first. `all` has every night of the store, if there are earlier ones.
+  init(recent: [NightSummary], earlier: [NightID], all: [Night]? = nil) {
+    coverage = CoverageHistory(all ?? recent.map(\.night))
     self.recent = recent
     self.earlier = earlier
     nights = recent.map(\.night.plan.id)
@@ -34,11 +36,18 @@ struct IndexPage {
     }
     let link = Markup.tag("a", ["href": DashboardPage.address(of: id, anchor: "runs")], "All runs")
     let content: [Markup] = [
-      NightOverview(summary: last).markup(link: link, cards: cards),
+      DueNotice(nights: recent.map(\.night)).markup,
+      NightOverview(summary: last, claims: last.claims(link: Self.evidenceLink)).markup(
+        link: link, cards: cards),
+      ClaimHistory(recent).markup, coverage.sections.markup(),
       DashboardPage.section("Matrix cells by night", id: "grid", [legend, grid, earlierNights]),
       trends,
     ]
     return DashboardPage.text(title: "Stoat nightly: " + last.headline, content)
+  }
+
+  private static func evidenceLink(_ night: NightID, _ record: RunRecord) -> String? {
+    DashboardPage.address(of: night, anchor: NightPage.anchor(of: record.run))
   }
 
   // MARK: Grid

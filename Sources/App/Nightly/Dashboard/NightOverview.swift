@@ -8,26 +8,32 @@ struct NightOverview {
     NightSummary.CellTally.State.allCases.map(\.rawValue)
     + TrackedFinding.Status.allCases.map(\.rawValue)
 
-  /// With more findings than this, the filter stands above them.
+  /// With more findings than this, they follow the table of claims and the filter.
   private static let maxUnfilteredCards = 5
 
   let summary: NightSummary
+  let claims: ClaimTable
 
   /// `link` leads from either page to the other.
   func markup(link: Markup, cards: [Markup]) -> Markup {
     let findings =
       cards.isEmpty ? Markup() : DashboardPage.section("Findings", id: "findings", cards)
-    let gaps = (hasTasks ? summary.gaps : []).map { DashboardPage.paragraph($0, style: "doubtful") }
-    let counts = Markup(joining: gaps) + counts
     let filter = DashboardPage.filter(statuses: Self.statuses)
-    let rules = summary.comparison.coverageSections.markup()
+    if isRunning { return header(link: link) + findings + filter }
+    let comparison = summary.comparison
+    let gaps = (hasTasks ? summary.gaps : []) + summary.crashes.prefix(10)
+    let answers =
+      claims.answerBlocks + [.note(.text(comparison.scope ?? ""))]
+      + gaps.map { .paragraph(.text($0).toned(.doubtful)) }
+    let table = Block.section("Claims", id: "claims", claims.blocks + comparison.coverageBlocks)
+    let setbacks = summary.setbacks.map { Block.note(.text($0)) }
     let rest =
+      (claims.comparison.sections + comparison.behaviourSections + setbacks).markup() + counts
+    let parts =
       cards.count > Self.maxUnfilteredCards
-      ? [filter, findings, rules, counts] : [findings, rules, counts, filter]
-    let blocks = summary.comparison.blocks + summary.setbacks.map { .note(.text($0)) }
-    let comparison =
-      isRunning ? Markup() : Markup.tag("div", ["class": "comparison"], blocks.markup())
-    return header(link: link) + comparison + Markup(joining: rest)
+      ? [[table].markup(), filter, findings, rest] : [findings, [table].markup(), rest, filter]
+    return header(link: link) + .tag("div", ["class": "comparison"], answers.markup())
+      + Markup(joining: parts)
   }
 
   private func header(link: Markup) -> Markup {
@@ -55,9 +61,9 @@ struct NightOverview {
   private var verdict: Block {
     if isRunning { return .banner("This night has not ended, and has no result yet.", .plain, []) }
     let doubts = (hasTasks ? [] : summary.gaps) + [summary.rulesWarning].compactMap(\.self)
-    let isPass = summary.exitCode == 0 && doubts.isEmpty
+    let isPass = summary.exitCode == 0 && doubts.isEmpty && claims.violations.isEmpty
     let tone: Tone = isPass ? .good : summary.exitCode == 1 ? .bad : .doubtful
-    let lines = [summary.tasks].compactMap(\.self) + doubts
+    let lines = [summary.tasks, summary.comparison.disclaimer].compactMap(\.self) + doubts
     return .banner(summary.headline, tone, lines.map(RichText.text))
   }
 

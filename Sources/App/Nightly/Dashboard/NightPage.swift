@@ -33,14 +33,25 @@ struct NightPage {
     }
     let link = Markup.tag("a", ["data-store": "index.html", "hidden": "hidden"], "All nights")
     let content: [Markup] = [
-      NightOverview(summary: summary).markup(link: link, cards: cards),
+      NightOverview(summary: summary, claims: summary.claims(link: evidenceLink)).markup(
+        link: link, cards: cards),
       DashboardPage.section("Runs", id: "runs", [runTable]),
     ]
     let title: String = "Night \(night.plan.id)" + (isRunning ? "" : ": " + summary.headline)
     return DashboardPage.text(title: title, night: night.plan.id, content)
   }
 
-  private static func anchor(of run: PlannedRun) -> String { "run-" + run.key }
+  static func anchor(of run: PlannedRun) -> String { "run-" + run.key }
+
+  /// A run's report, its row if that was pruned, or the findings for a run of an earlier night.
+  private func evidenceLink(_ night: NightID, _ record: RunRecord) -> String? {
+    guard night == self.night.plan.id else { return "#findings" }
+    let report = record.directory.map { "runs/\($0)/report.html" }
+    guard let report, Paths.isFile("\(directory)/\(report)") else {
+      return "#" + Self.anchor(of: record.run)
+    }
+    return RichText.url(ofPath: report)
+  }
 
   /// Nil if the run's directory was pruned.
   private func evidence(of record: RunRecord) -> RunEvidence? {
@@ -161,8 +172,10 @@ struct NightPage {
         lines.append("\(finding.signature.text): \(finding.detail)")
       }
       if let reason = outcome.inconclusive {
+        let advice = outcome.details?.doubt.map { "\($0.cause) \($0.step)" }
         lines.append(
-          (outcome.scope?.isSpoiled == true ? "Could not run: " : "Inconclusive: ") + reason)
+          (outcome.scope?.isSpoiled == true ? "Could not run: " : "Inconclusive: ")
+            + (advice ?? reason))
       }
       if lines.isEmpty { lines.append("No findings on " + RunIdentity.systemText(outcome.system)) }
     }

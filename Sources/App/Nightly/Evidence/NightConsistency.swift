@@ -156,6 +156,11 @@ struct NightConsistency {
     if let comparison = stored["comparison"], comparison != computed["comparison"] {
       keys.append("comparison")
     }
+    if let claims = stored["claims"],
+      ClaimsDocument.facts(in: claims) != computed["claims"].map(ClaimsDocument.facts)
+    {
+      keys.append("claims")
+    }
     if let rules = Self.exercisedRules(in: stored), rules != Self.exercisedRules(in: computed) {
       keys.append("replication")
     }
@@ -251,6 +256,7 @@ extension RunOutcome {
     if held != other.held { names.append("held") }
     if figures != other.figures { names.append("figures") }
     if scope != nil, scope != other.scope { names.append("scope") }
+    if let details, details.facts != other.details?.facts { names.append("claims") }
     if !changes.isEmpty, changes != other.changes { names.append("changes") }
     return names
   }

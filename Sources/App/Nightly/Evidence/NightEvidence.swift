@@ -49,6 +49,19 @@ package struct NightEvidence: Sendable {
     try? NightStore(existing: night.path + "/../..")
   }
 
+  /// Creates the store's directory for bundles, and returns the path of this night's.
+  package func bundleInStore() throws -> String {
+    guard let store = Self.store(of: directory), let id = NightID(directory.path.lastPathName)
+    else {
+      throw CommandFailure.usage(
+        "\(directory.path) is not in a store; name a file instead of --in-store")
+    }
+    try RunDirectory.makeDirectories(store.bundlesDirectory)
+    let path = store.bundle(of: id)
+    return LocalHost().resolvedPath(store.bundlesDirectory).map { "\($0)/\(path.lastPathName)" }
+      ?? path
+  }
+
   package var collection: RunCollection { RunCollection(directory, runsIn: "runs/") }
 
   /// False if it has none.

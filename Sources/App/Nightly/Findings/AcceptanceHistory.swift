@@ -1,3 +1,5 @@
+import Judging
+
 /// Relates a nightly file to the earlier nights of its store: which cells it continues, and which
 /// findings its `accepted` entries were written for.
 struct AcceptanceHistory {

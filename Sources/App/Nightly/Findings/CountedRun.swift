@@ -1,3 +1,5 @@
+import Judging
+
 /// A run that a night's summary accounts for.
 struct CountedRun {
   /// What became of it.
@@ -22,6 +24,9 @@ struct CountedRun {
   var couldNotRun: Bool { progress == .failed || outcome?.scope?.isSpoiled == true }
 
   var outcome: RunOutcome? { progress == .finished ? record?.outcome : nil }
+
+  /// Nil if it is conclusive, or an earlier release recorded it.
+  var advice: DoubtAdvice? { outcome?.inconclusive == nil ? nil : outcome?.details?.doubt }
 }
 
 extension Night {

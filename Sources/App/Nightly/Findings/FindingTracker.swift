@@ -27,7 +27,6 @@ package struct FindingTracker {
   }
 
   private var entries: [Key: Entry] = [:]
-  private var baselines: [[String]: NightComparison.Baseline] = [:]
   private(set) var acceptances = AcceptanceHistory()
 
   /// The open findings after the last night added, in the order of its summary.
@@ -67,7 +66,7 @@ package struct FindingTracker {
     }
     entries = remaining
     var summary = NightSummary(of: night, runs: runs, findings: Self.ordered(findings))
-    summary.comparison = NightComparison(of: night, since: &baselines)
+    summary.comparison = NightComparison(of: night)
     return summary
   }
 

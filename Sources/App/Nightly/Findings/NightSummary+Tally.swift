@@ -44,9 +44,9 @@ extension NightSummary {
   }
 
   private static func gapSentences(of night: Night, runs: [CountedRun]) -> [String] {
-    func example(_ run: CountedRun, _ reason: String?) -> String {
+    func place(_ run: CountedRun) -> String {
       let label = night.plan.cells.first { $0.id == run.run.cell }?.label ?? "\(run.run.cell)"
-      return "\(reason ?? "no reason was recorded") (\(label), seed \(run.run.seed))"
+      return "\(label), seed \(run.run.seed)"
     }
     var gaps: [String] = []
     let status = night.status
@@ -72,10 +72,20 @@ extension NightSummary {
         "\(Readable.counted(causes.dropFirst(3).joined().count, "more run")) could not run.")
     }
     let undecided = runs.filter { $0.isInconclusive && !$0.couldNotRun }
-    if let first = undecided.first {
-      let text = undecided.count == 1 ? "was inconclusive" : "were inconclusive, such as"
-      let reason = example(first, first.outcome?.inconclusive)
-      gaps.append(sentence("\(Readable.counted(undecided.count, "run")) \(text)", reason))
+    let doubts = undecided.grouped { [$0.run.cell.description, $0.advice?.step] }
+    gaps += doubts.prefix(5).map { same in
+      let text = same.count == 1 ? "was inconclusive" : "were inconclusive, such as"
+      let count = "\(Readable.counted(same.count, "run")) \(text)"
+      guard let advice = same[0].advice else {
+        return sentence(
+          count, "\(same[0].outcome?.inconclusive ?? "no reason was recorded") (\(place(same[0])))")
+      }
+      return Readable.printable("\(count) (\(place(same[0]))). \(advice.cause) \(advice.step)")
+    }
+    if doubts.count > 5 {
+      let more = Readable.counted(
+        doubts.dropFirst(5).joined().count, "more run was", "more runs were")
+      gaps.append("\(more) inconclusive; the night's page gives each cause.")
     }
     return gaps
   }

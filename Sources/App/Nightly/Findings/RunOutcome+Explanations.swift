@@ -1,5 +1,5 @@
+import Diagnosis
 import Environment
-import Exploration
 import Features
 import Harness
 import Installation
@@ -23,42 +23,24 @@ extension RunOutcome {
   func explained(by result: CompareResult, in directory: String) -> RunOutcome {
     if findings.isEmpty { return self }
     let run = result.run
-    let triaged = (try? FailingRun(result, in: directory).triaged) ?? DraftResult(result)
-    let control = result.control.flatMap { control -> DraftResult? in
-      guard findings.contains(where: \.signature.isControl) else { return nil }
-      let alone = CompareResult(run: control)
-      return (try? FailingRun(alone, in: directory + "/control").triaged) ?? DraftResult(alone)
-    }
-    let isSelfContained = !run.isAttached && run.hosts.isEmpty && run.judgement.application == nil
+    let diagnosis = RunDiagnosis(result, in: directory)
+    let isReplayable = !run.isAttached && run.judgement.application == nil
     var explained = self
     explained.explanations = findings.map { finding in
+      let signature = finding.signature
+      let (match, cause) = (diagnosis.match(of: signature), diagnosis.cause(of: signature))
       var explanation = FindingExplanation(
-        signature: finding.signature, kind: .unexplained,
+        signature: signature, kind: cause.kind,
         sentence: RunSummary.sentence(about: finding, in: result))
-      let isControl = finding.signature.isControl
-      let cause = FindingCause(of: finding.signature, in: isControl ? control ?? triaged : triaged)
-      // RabbitMQ documents losses only under faults.
-      explanation.kind =
-        cause.isDocumented && !isControl
-        ? .documented : cause.bugs.isEmpty ? .unexplained : .knownBug
-      explanation.bugs = cause.bugs.map { "\($0.reference): \($0.title)" }
-      explanation.bugNames = cause.bugs.map(\.scenario).uniqued()
-      if cause.queues.contains(where: { !$0.bugNames.isEmpty }) {
-        explanation.queues = cause.queues
-      }
-      if explanation.kind == .unexplained {
-        explanation.lead =
-          cause.lead.map {
-            "It resembles \($0.reference), but the run has no evidence that this bug explains all "
-              + "of it."
-          }
-          ?? (isControl ? nil : run.nearDocumentedLoss(finding.signature))
+      explanation.bugs = match.bugs.map { "\($0.reference): \($0.title)" }
+      (explanation.bugNames, explanation.lead) = (cause.bugs, cause.lead)
+      if match.queues.contains(where: { !$0.bugNames.isEmpty }) {
+        explanation.queues = match.queues
       }
       // `shrink` and `replay` take the run with faults.
-      if isSelfContained, !isControl {
-        explanation.selector = cause.selector
-        explanation.fixedVersion = Self.version(without: cause.bugs, for: run)
-      }
+      guard isReplayable, !signature.isControl else { return explanation }
+      if run.hosts.isEmpty { explanation.selector = match.selector }
+      explanation.fixedVersion = Self.version(without: match.bugs, for: run)
       return explanation
     }
     return explained

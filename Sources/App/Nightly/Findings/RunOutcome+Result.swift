@@ -17,6 +17,7 @@ extension RunOutcome {
     figures = run.queueTypes.map { Figures(measuring: $0) }
     changes = run.recordedChanges ?? []
     rules = result.rules
+    details = RunDetails(result, doubt: found.doubt)
     isOverloaded = run.overload != nil
     let isSpoiled = result.hostFailure != nil
     let answers = run.queueTypes.map { type in
@@ -32,7 +33,7 @@ extension RunOutcome {
     }
     scope = Scope(
       hosts: run.isAttached ? ["an attached cluster"] : run.hosts,
-      faults: run.faultCourses.filter { $0.isProved && !$0.step.isUndo }.map(\.step.name),
+      faults: run.verifiedFaultNames,
       answers: answers, isSpoiled: isSpoiled, exercises: exercises,
       omissions: RuleCoverage(of: [run]).omissions, behaviours: BehaviourTally.all(in: run),
       unsupportedBehaviours: run.unsupportedBehaviours,
@@ -47,10 +48,6 @@ extension RunOutcome.Figures {
     lost = type.count(.lost) ?? 0
     duplicated = type.count(.duplicated) ?? 0
     latency = type.latency?.confirm?.p99
-    switch type.figure(of: MeasureCatalogue.measure(MeasureName.longestUnavailability)) {
-    case .duration(let duration)?: outage = duration
-    case .uninterrupted?: outage = Duration.zero
-    default: break
-    }
+    outage = type.longestOutage
   }
 }

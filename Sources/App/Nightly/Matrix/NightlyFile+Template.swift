@@ -63,6 +63,8 @@ extension NightlyFile {
 
     # Older nights keep only the run directories of open findings (default: keep everything).
     keep-nights: 14
+    # It also bounds the bundles of "stoat bundle --in-store", unless this gives a number or "all".
+    # keep-bundles: all
 
     """
 }

@@ -16,7 +16,7 @@ package struct NightlyFile: Sendable {
 
   static let keys = [
     "budget", "seeds", "jobs", "options", "matrix", "include", "exclude", "accepted", "keep-nights",
-    "explore", "rehearse",
+    "keep-bundles", "explore", "rehearse",
   ]
   static let mostSeeds = 10_000
 
@@ -63,6 +63,9 @@ package struct NightlyFile: Sendable {
     }
     jobs = try root.optional("jobs")?.integer(in: 1...64)
     retention.nights = try root.optional("keep-nights")?.integer(in: 1...100_000)
+    retention.bundles = try root.optional("keep-bundles").map {
+      (try? $0.string()) == "all" ? .max : try $0.integer(in: 1...100_000)
+    }
     seeds = try root.optional("seeds").map { try readSeeds($0, in: document) }
     explore = try root.optional("explore").map { try ExploreEntry($0, in: document) }
     rehearsals = try (root.optional("rehearse")?.oneOrMore ?? []).map {

@@ -1,14 +1,9 @@
-package import Exploration
+package import Diagnosis
 package import Judging
 
 /// What a night tells its reader about one finding of a run.
 package struct FindingExplanation: Hashable, Sendable {
-  /// What is known about its cause.
-  package enum Kind: String, CaseIterable, Sendable {
-    case documented
-    case knownBug = "known-bug"
-    case unexplained = "new"
-  }
+  package typealias Kind = ViolationCause.Kind
 
   package var signature: FindingSignature
   package var kind: Kind

@@ -56,10 +56,12 @@ package struct PlannedRun: Hashable, Sendable {
   package var key: String { "\(cell)-\(seed)" }
 }
 
-/// Which run directories a store keeps. Run records are always kept.
+/// Which run directories and bundles a store keeps. Run records are always kept.
 package struct Retention: Hashable, Sendable {
   /// The number of most recent nights that keep all their run directories; nil for all nights.
   package var nights: Int?
+  /// The same for the bundles in the store; nil for `nights`, and `Int.max` for all.
+  package var bundles: Int?
 
   package init(nights: Int? = nil) {
     self.nights = nights

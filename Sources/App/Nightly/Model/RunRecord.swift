@@ -105,6 +105,8 @@ package struct RunOutcome: Hashable, Sendable {
   package var isOverloaded = false
   /// Nil in the records of releases up to 0.4.0.
   package var scope: Scope?
+  /// Nil in the records of releases up to 0.5.0.
+  var details: RunDetails?
 
   package init(verdict: Verdict, system: String, reproduce: String) {
     self.verdict = verdict

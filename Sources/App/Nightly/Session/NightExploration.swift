@@ -1,3 +1,4 @@
+import Diagnosis
 import Operations
 import Program
 import Digests

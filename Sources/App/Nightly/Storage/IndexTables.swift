@@ -18,6 +18,7 @@ final class IndexTables {
     try RunOutcome.explanation.read($0)
   }
   private let scopes = DecodedLists<RunOutcome.Scope> { try RunOutcome.scope.read($0) }
+  private let details = DecodedLists<RunDetails> { try RunDetails.codec.read($0) }
   private let held = DecodedLists<FindingSignature> { try FindingSignature($0) }
   private let changes = DecodedLists<SetupChange> { try SetupChange.codec.read($0) }
 
@@ -29,7 +30,7 @@ final class IndexTables {
     let query = try SQLiteStatement("PRAGMA user_version", in: database)
     var version: Int64 = 0
     while try query.step() { version = try query.integer() }
-    guard version == 0 || version == 5 else { throw SQLiteFailure() }
+    guard version == 0 || version == 6 else { throw SQLiteFailure() }
     if version == 0 { try Self.createTables(in: database) }
     self.database = database
   }
@@ -46,13 +47,13 @@ final class IndexTables {
           state TEXT, started INTEGER, duration_ns INTEGER, directory TEXT, cluster_directory TEXT,
           errors TEXT, verdict TEXT, system TEXT, reproduce TEXT, has_control INTEGER,
           inconclusive TEXT, findings TEXT, held TEXT, changes TEXT, rules INTEGER,
-          explanations TEXT, overloaded INTEGER, scope TEXT,
+          explanations TEXT, overloaded INTEGER, scope TEXT, details TEXT,
           PRIMARY KEY (night, position));
         CREATE TABLE IF NOT EXISTS figures (
           night TEXT, position INTEGER, queue_type TEXT, confirmed INTEGER, lost INTEGER,
           duplicated INTEGER, outage_ns INTEGER, latency_ns INTEGER);
         CREATE INDEX IF NOT EXISTS figures_by_night ON figures (night);
-        PRAGMA user_version = 5;
+        PRAGMA user_version = 6;
         """)
     }
   }
@@ -87,7 +88,7 @@ final class IndexTables {
     let runs = try SQLiteStatement(
       """
       INSERT INTO runs
-      VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+      VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
       """,
       in: database)
     let figures = try SQLiteStatement(
@@ -143,6 +144,7 @@ final class IndexTables {
     try row.bind(text: Self.list(outcome?.explanations.map(RunOutcome.explanation.write)))
     try row.bind(integer: outcome.map { $0.isOverloaded ? Int64(1) : Int64(0) })
     try row.bind(text: Self.list(outcome?.scope.map { [RunOutcome.scope.write($0)] }))
+    try row.bind(text: Self.list(outcome?.details.map { [RunDetails.codec.write($0)] }))
   }
 
   private func bind(_ figures: RunOutcome.Figures, to row: SQLiteStatement) throws {
@@ -218,6 +220,7 @@ final class IndexTables {
     outcome.explanations = try explanations.list(row.optionalText())
     outcome.isOverloaded = try row.integer() == 1
     outcome.scope = try scopes.list(row.optionalText()).first
+    outcome.details = try details.list(row.optionalText()).first
     record.outcome = outcome
     return record
   }

@@ -10,6 +10,8 @@ extension NightPlan: JSONRecord {
     plan.budget = try field("budget_ns", \.budget, .optional(StoreFile.duration))
     plan.isOpenEnded = try field("open_ended", \.isOpenEnded, .bool)
     plan.retention.nights = try field("keep_nights", \.retention.nights, .optional(.count))
+    plan.retention.bundles = try field(
+      "keep_bundles", \.retention.bundles, .optional(bundles), omitting: nil)
     plan.accepted = try field("accepted", \.accepted, .list(accepted))
     plan.cells = try field("cells", \.cells, .list(.record))
     plan.runs = try field("runs", \.runs, .list(.record))
@@ -32,6 +34,11 @@ extension NightPlan: JSONRecord {
     entry.bug = try field("bug", \.bug, .optional(bug), omitting: nil)
     entry.origin = try field("origin", \.origin, .optional(origin), omitting: nil)
     return entry
+  }
+
+  private static let bundles = JSONCodec<Int>.object { field in
+    _ = try field("version", { _ in 1 }, .integer(in: 1...1))
+    return try field("nights", { $0 == .max ? nil : $0 }, .optional(.count)) ?? .max
   }
 
   private static let bug = JSONCodec<String>.object { field in

@@ -113,7 +113,7 @@ private struct StoreHistory {
     let recentIDs: [NightID] = recent.map { $0.night.plan.id }
     try Dashboard.write(
       recent: recent, earlier: earlier.map { $0.night.plan.id },
-      changed: recentIDs.filter { changed.contains($0) }, in: store)
+      changed: recentIDs.filter { changed.contains($0) }, all: summaries.map(\.night), in: store)
   }
 
   private func isPublished(_ night: NightID) -> Bool {

@@ -150,3 +150,10 @@ package struct NightStore: Sendable {
     return "/" + names.joined(separator: "/")
   }
 }
+
+extension NightStore {
+  var bundlesDirectory: String { path + "/bundles" }
+
+  /// The only bundle of a night that retention removes.
+  func bundle(of night: NightID) -> String { "\(bundlesDirectory)/\(night).night.tar.gz" }
+}

@@ -4,8 +4,8 @@ import Judging
 import Program
 import Store
 
-/// Applies a store's retention. It removes only directories that the store's records name, and
-/// merged shard stores. It follows no symbolic link.
+/// Applies a store's retention. It removes only directories that the store's records name, merged
+/// shard stores, and the bundles of `stoat bundle --in-store`. It follows no symbolic link.
 enum Pruning {
   /// What was removed.
   struct Outcome {
@@ -21,6 +21,9 @@ enum Pruning {
     findings: [TrackedFinding]
   ) -> Outcome {
     var outcome = Outcome()
+    let ended = nights.dropLast(max(1, retention.bundles ?? retention.nights ?? .max))
+    removeBundles(
+      of: ended.map(\.plan.id).filter { !damaged.contains($0) }, in: store, outcome: &outcome)
     guard let kept = retention.nights else { return outcome }
     let evidence = OpenEvidence(findings)
     for night in nights.dropLast(max(1, kept))
@@ -29,6 +32,15 @@ enum Pruning {
       removeShards(of: night, in: store, outcome: &outcome)
     }
     return outcome
+  }
+
+  private static func removeBundles(
+    of nights: [NightID], in store: NightStore, outcome: inout Outcome
+  ) {
+    guard DirectoryEntry(store.bundlesDirectory) == .directory else { return }
+    for path in nights.map(store.bundle) where Paths.isFile(path) && DirectoryEntry(path) != .link {
+      if unlink(path) != 0 { outcome.remaining.append(path) }
+    }
   }
 
   private static func removeRuns(

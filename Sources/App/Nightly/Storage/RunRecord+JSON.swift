@@ -1,8 +1,8 @@
+import Diagnosis
 import Report
 package import CanonicalJSON
 import Environment
 import Harness
-import Exploration
 import Judging
 import Operations
 import SystemControl
@@ -45,6 +45,7 @@ extension RunOutcome: JSONRecord {
       "explanations", \.explanations, .list(explanation), omitting: [])
     outcome.isOverloaded = try field("overloaded", \.isOverloaded, .bool, omitting: false)
     outcome.scope = try field("scope", \.scope, .optional(scope), omitting: nil)
+    outcome.details = try field("details", \.details, .optional(RunDetails.codec), omitting: nil)
     return outcome
   }
 

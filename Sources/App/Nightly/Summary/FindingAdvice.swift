@@ -1,5 +1,5 @@
+import Diagnosis
 import Environment
-import Exploration
 import Judging
 import Operations
 import Program
@@ -16,6 +16,7 @@ struct FindingAdvice {
   /// The directory of the last sighting, as the commands name it.
   private let run: String?
   private let isInStore: Bool
+  private let violation: ClaimViolation?
 
   private var finding: TrackedFinding { group.first }
   private var lastNight: NightID? { finding.sightings.last?.night }
@@ -26,6 +27,7 @@ struct FindingAdvice {
     self.group = group
     run = group.first.sightings.last?.directoryInStore.map { (store.map { $0 + "/" } ?? "") + $0 }
     isInStore = store == nil
+    violation = group.violation()
   }
 
   /// Nil if it is not known.
@@ -39,39 +41,13 @@ struct FindingAdvice {
     }
   }
 
-  /// Where RabbitMQ documents it, for a reader who has only the summary.
-  var source: RichText? {
-    guard explanation?.kind == .documented, finding.signature.queueType == .mirrored else {
-      return nil
-    }
-    let pages = ["partitions", "ha"].map {
-      RichText.code(VendorPromise.address(of: $0, hasMirroredQueues: true))
-    }
-    return .text("RabbitMQ's documentation: ") + RichText(joining: pages, separator: " and ")
-  }
+  /// What it means for a user; nil if it violates no claim.
+  var consequence: String? { violation?.consequence }
 
-  /// Why it is of that kind.
-  var reason: String? {
-    explanation.map { explanation in
-      let queues = finding.signature.queueType.map { " of \($0.displayName) queues" } ?? ""
-      let remedy = finding.signature.queueType == .mirrored ? " Quorum queues avoid it." : ""
-      return switch explanation.kind {
-      case .documented: "RabbitMQ documents this behaviour\(queues) under such faults." + remedy
-      case .knownBug: explanation.bugs.map { "It matches \($0)." }.joined(separator: " ")
-      case .unexplained:
-        Self.account(of: explanation.queues) ?? explanation.lead
-          ?? "It matches no documented behaviour and no known bug."
-      }
-    }
-  }
-
-  /// Says which queues to look at, if known bugs explain the others.
-  private static func account(of queues: [QueueCause]) -> String? {
-    let open = queues.filter { !$0.isExplained }.map(\.queue)
-    guard !open.isEmpty else { return nil }
-    let bugs = queues.flatMap(\.bugNames).uniqued()
-    return "Known bugs explain \(queues.count - open.count) of its \(queues.count) queues, but not "
-      + "\(Readable.list(open)). The queues have the signs of \(Readable.list(bugs))."
+  /// Its cause, with the fixed version and the report.
+  var causeLines: [RichText] {
+    violation?.causeLines
+      ?? [explanation?.queueAccount ?? explanation?.lead].compactMap { $0.map(RichText.text) }
   }
 
   /// Nil unless the finding fails the night.
@@ -93,7 +69,11 @@ struct FindingAdvice {
       case .rerun: ("repeat", "failed run", "")
       case .replay: ("replay", "known bug", " on a version with the fix")
       case .accept:
-        ("accept", explanation?.kind == .documented ? "documented failure" : "known bug", "")
+        (
+          "until then, accept",
+          explanation?.kind == .documented ? "documented failure" : "known bug",
+          " to let nights pass"
+        )
       }
     }
   }
@@ -101,8 +81,12 @@ struct FindingAdvice {
   /// What to do, in words that introduce the `commands`.
   var instruction: String {
     guard let step else {
-      let acceptance = finding.acceptance.map { " Accepted: " + Readable.shortened($0, to: 200) }
-      return "Nothing to do." + (acceptance ?? "")
+      let remedy = finding.isOpen ? violation.map { "To remove it, \($0.remedy)." } : nil
+      let acceptance = finding.acceptance.map {
+        "It does not fail the night, because it is accepted: " + Readable.shortened($0, to: 200)
+      }
+      let texts = [remedy, acceptance].compactMap(\.self)
+      return texts.isEmpty ? "Nothing to do." : texts.joined(separator: " ")
     }
     let place = isInStore ? ", from the store's directory" : ""
     let text =
@@ -114,15 +98,16 @@ struct FindingAdvice {
         "Its run was also inconclusive, so nights pass only with its scenario under \"exclude\" in "
           + "the matrix. To keep running it, add this to \"accepted\" in the nightly file"
       case .accept:
-        "Accept it, so that nights pass. Add this to \"accepted\" in the nightly file, write your "
-          + "own reason into it"
+        "Accepting it changes only the exit code. To do so, add this to \"accepted\" in the "
+          + "nightly file, write your own reason into it"
           + (lastNight.map { ", and repeat the command with --night \($0)" } ?? "")
       }
     let expiry = finding.expiredAcceptance.map { "Its acceptance expired on \($0). " } ?? ""
     let excess =
       finding.exceedsAcceptance
       ? "Its entry under \"accepted\" covers another cause; \"cause: any\" would cover all. " : ""
-    return expiry + excess + text + ":"
+    let remedy = step == .accept ? violation.map { "To remove it, \($0.remedy). " } : nil
+    return expiry + excess + (remedy ?? "") + text + ":"
   }
 
   /// A shell command, or the entries for the nightly file.
@@ -159,16 +144,30 @@ struct FindingAdvice {
 }
 
 extension NightSummary {
-  /// Such as `To do: accept 2 known bugs.`; nil if the night has not passed, and neither a finding
-  /// nor an error is the reason.
+  /// Such as `To do: upgrade to RabbitMQ 4.3.3 or later.`; nil if the night has not passed, and no
+  /// run is the reason.
   var tasks: String? {
     let advice = FindingGroup.all(of: findings).map { FindingAdvice($0) }
-    var tasks = advice.compactMap(\.task).grouped { [$0.verb, $0.subject] }.map { alike in
+    // Accepting a violation does not remove it, so its remedy stays.
+    let violations = claims().violations
+    var tasks = violations.filter { $0.cause?.kind ?? .unexplained != .unexplained }.map(\.remedy)
+      .uniqued()
+    if tasks.count > 3 { tasks = tasks.prefix(2) + ["see the other findings"] }
+    let open = FindingGroup.all(of: findings.filter { $0.isOpen && !$0.failsNight })
+    tasks += open.compactMap { $0.violation() }.filter {
+      $0.cause?.kind ?? .unexplained == .unexplained
+    }
+    .prefix(1).map(\.remedy)
+    tasks += advice.compactMap(\.task).grouped { [$0.verb, $0.subject] }.map { alike in
       "\(alike[0].verb) \(Readable.counted(alike.count, alike[0].subject))\(alike[0].place)"
     }
     if night.countedRuns.contains(where: \.couldNotRun) {
       tasks.append("fix what kept the test from running, then repeat the command")
     }
+    if night.countedRuns.contains(where: { !$0.couldNotRun && $0.outcome?.inconclusive != nil }) {
+      tasks.append("take the next step of each inconclusive run, then start a new night")
+    }
+    if !crashes.isEmpty, exitCode == 0 { tasks.append("look into the crashes in the broker logs") }
     if tasks.isEmpty { return exitCode == 0 && rulesWarning == nil ? "Nothing to do." : nil }
     return "To do: \(tasks.joined(separator: "; "))."
   }

@@ -1,3 +1,4 @@
+import Diagnosis
 import Harness
 import Exploration
 import Judging

@@ -2,7 +2,8 @@ import Environment
 import Operations
 import Report
 
-/// The figures of a night for each broker version and queue type, without the canary.
+/// What a night tested on each broker version, without the canary. Its totals pool all scenarios,
+/// so only summary.json has them.
 package struct NightComparison: Hashable, Sendable {
   /// One queue type on one version.
   struct Entry: Hashable, Sendable {
@@ -13,20 +14,11 @@ package struct NightComparison: Hashable, Sendable {
     var duplicated = 0
     var linearizable: [LinearizabilityAnswer] = []
     var outage: Duration?
-    /// The same in the last night that had a conclusive run of it.
-    var earlier: Baseline?
 
-    var key: [String] { [system, totals.kind.rawValue] }
     /// A violation outweighs any number of other runs.
     var linearizability: LinearizabilityAnswer? {
       LinearizabilityAnswer.allCases.first(where: linearizable.contains)
     }
-  }
-
-  struct Baseline: Hashable, Sendable {
-    var totals: QueueTypeTotals
-    var linearizability: LinearizabilityAnswer?
-    var outage: Duration?
   }
 
   /// The replication rules that were exercised on one version.
@@ -46,7 +38,7 @@ package struct NightComparison: Hashable, Sendable {
   init() {}
 
   /// Only the cells of the matrix count: a search keeps just its failing runs.
-  init(of night: Night, since baselines: inout [[String]: Baseline]) {
+  init(of night: Night) {
     let cells = Set(night.plan.cells.filter(\.isOfMatrix).map(\.id))
     let records = night.records.filter { $0.run.purpose != .canary && cells.contains($0.run.cell) }
     let outcomes = records.compactMap(\.outcome)
@@ -67,12 +59,6 @@ package struct NightComparison: Hashable, Sendable {
     faults = scopes.flatMap(\.faults).uniqued()
     entries = entries.grouped(by: \.system).flatMap { same in
       QueueKind.allCases.flatMap { kind in same.filter { $0.totals.kind == kind } }
-    }
-    for (index, entry) in entries.enumerated() {
-      entries[index].earlier = baselines[entry.key]
-      guard entry.totals.runs > 0 else { continue }
-      baselines[entry.key] = Baseline(
-        totals: entry.totals, linearizability: entry.linearizability, outage: entry.outage)
     }
   }
 

@@ -27,6 +27,11 @@ private enum SummaryDocument {
       "warnings": .texts(summary.allWarnings + [summary.rulesWarning].compactMap(\.self)),
       "unused_acceptances": .array(summary.unusedAcceptances.map { .string($0.reason) }),
       "comparison": ["version": 1, "items": .array(summary.comparison.entries.map(entry))],
+      "claims": ClaimsDocument.value(
+        of: summary.claims { night, record in
+          record.directory.map { "nights/\(night)/runs/\($0)/report.html" }
+        }),
+      "crashes": .texts(summary.crashes),
       "replication": .array(summary.comparison.coverages.map(coverage)),
       "behaviours": .array(summary.comparison.behaviours.map(behaviours)),
       "findings": .array(summary.findings.map { finding($0) }),
@@ -38,7 +43,7 @@ private enum SummaryDocument {
   private static func entry(_ entry: NightComparison.Entry) -> JSONValue {
     let totals = entry.totals
     return [
-      "system": .string(entry.system), "rabbitmq": .bool(entry.isRabbitMQ),
+      "system": .string(entry.system), "rabbitmq": .bool(BrokerName(entry.system).isRabbitMQ),
       "queue_type": .string(totals.kind.displayName), "runs": .count(totals.runs),
       "inconclusive_runs": .count(totals.inconclusiveRuns),
       "faults": entry.faults.map { .count($0) } ?? .null,
@@ -132,6 +137,8 @@ private enum SummaryDocument {
       "state": .string(counted.progress.rawValue),
       "verdict": .optionalText(counted.outcome?.verdict.rawValue),
       "inconclusive": .optionalText(counted.outcome?.inconclusive),
+      "cause": .optionalText(counted.advice?.cause),
+      "next_step": .optionalText(counted.advice?.step),
       "errors": .texts(errors),
       "directory": .optionalText(directory),
     ]

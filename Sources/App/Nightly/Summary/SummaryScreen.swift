@@ -13,54 +13,79 @@ extension NightSummary {
   }
 }
 
-/// A night's summary in one screen, as Markdown or for a terminal.
+/// A night's summary as Markdown, or shortened for a terminal.
 struct SummaryScreen {
-  static let height = 50
+  /// The lines to which a terminal's text is shortened, as long as one finding remains.
+  static let height = 70
+  private static let maxFindings = 25
 
-  let summary: NightSummary
+  private let summary: NightSummary
   /// The path of the store for a terminal; nil for Markdown.
-  let store: String?
+  private let store: String?
+  private let claims: ClaimTable
+
+  init(summary: NightSummary, store: String?) {
+    self.summary = summary
+    self.store = store
+    // A link out of the night's directory would break under `latest`.
+    claims = summary.claims { night, record in
+      guard night == summary.night.plan.id else { return nil }
+      return record.directory.map { RichText.url(ofPath: "runs/\($0)/report.html") }
+    }
+  }
 
   /// With as many findings as fit, failing ones first.
   var text: String {
-    var shown = min(summary.findings.count, Self.height / 2)
+    var shown = min(summary.findings.count, Self.maxFindings)
+    guard store != nil else { return document(showing: shown).markdown }
     while true {
-      let document = document(showing: shown)
-      let text = store == nil ? document.markdown : document.text(.unwrapped)
-      // A table of many versions must not displace the first finding.
-      if shown <= 1 || text.count(where: \.isNewline) < Self.height {
-        return store == nil ? self.document(showing: shown, listsRules: true).markdown : text
-      }
+      let text = document(showing: shown).text(.unwrapped)
+      if shown <= 1 || text.count(where: \.isNewline) < Self.height { return text }
       shown -= 1
     }
   }
 
-  private func document(showing shown: Int, listsRules: Bool = false) -> Document {
+  private func document(showing shown: Int) -> Document {
     let night = summary.night
     let shard = night.status.shard.map { ", shard \($0)" } ?? ""
     let rules = summary.rulesWarning == nil ? "" : " under earlier rules"
-    let title = "Night \(night.plan.id)\(shard): \(summary.resultWord)\(rules)"
-    var facts: [String] = [
-      Readable.counted(summary.cells.count, "matrix cell"),
-      "took \(Readable.duration(night.status.elapsed))",
-    ]
-    if let seeds = night.seedsText { facts.insert(seeds, at: 1) }
-    if summary.canary != .notRun { facts.append("canary \(summary.canary.rawValue)") }
-    if summary.retries > 0 { facts.append(Readable.counted(summary.retries, "retry", "retries")) }
+    let accepted =
+      summary.exitCode == 0 && summary.hasAcceptedFindings ? ", with accepted violations" : ""
+    let title = "Night \(night.plan.id)\(shard): \(summary.resultWord)\(rules)\(accepted)"
     let failing = FindingGroup.all(of: summary.findings.filter(\.failsNight))
     let others = FindingGroup.all(of: summary.findings.filter { !$0.failsNight })
-    let body = [
-      section("Failing", failing, showing: shown),
-      gaps, section("Other findings", others, showing: shown - failing.count), changes,
+    let opening: [Block] = [
+      .text(summary.headline), .text(summary.tasks), .text(summary.rulesWarning),
     ]
+    let findings = [
+      section("Failing", failing, showing: shown), gaps,
+      section("Other findings", others, showing: shown - failing.count),
+      .section(
+        "Broker crashes", [.list(texts: Array(summary.crashes.prefix(store == nil ? 10 : 3)))]),
+    ]
+    let tables =
+      store == nil
+      ? [.section("Claims", claims.blocks)] + claims.comparison.sections
+      : claims.terminalBlocks(isBrief: true, isNarrow: false) + claims.comparison.brief(limit: 2)
+    let tested =
+      summary.comparison.coverageBlocks + [.text(facts), .list(texts: summary.setbacks), changes]
     return Document(
-      title,
-      opening: [
-        .text(summary.headline), .text(summary.tasks), .text(summary.rulesWarning),
-      ] + summary.comparison.blocks + [
-        .text(facts.joined(separator: ", ") + "."), .list(texts: summary.setbacks),
-      ],
-      body: body + (listsRules ? summary.comparison.coverageSections : []) + footer)
+      title, opening: opening + claims.answerBlocks + [.text(summary.comparison.scope)],
+      body: findings + tables
+        + (store == nil
+          ? [.section("What ran", tested)] + summary.comparison.behaviourSections : tested)
+        + footer)
+  }
+
+  private var facts: String {
+    var facts: [String] = [
+      Readable.counted(summary.cells.count, "matrix cell"),
+      "took \(Readable.duration(summary.night.status.elapsed))",
+    ]
+    if let seeds = summary.night.seedsText { facts.insert(seeds, at: 1) }
+    if summary.canary != .notRun { facts.append("canary \(summary.canary.rawValue)") }
+    if summary.retries > 0 { facts.append(Readable.counted(summary.retries, "retry", "retries")) }
+    return facts.joined(separator: ", ") + "."
   }
 
   private func section(_ title: String, _ groups: [FindingGroup], showing shown: Int) -> Block {
@@ -74,16 +99,15 @@ struct SummaryScreen {
 
   private func lines(of group: FindingGroup) -> [RichText] {
     let (finding, advice) = (group.first, FindingAdvice(group, store: store))
-    let kind = advice.kind.map { RichText.strong($0 + ".") + " " } ?? ""
+    let lead = [advice.consequence, advice.kind.map { $0 + "." }].compactMap(\.self).first
     let sentences = group.findings.map(\.sentence).joined(separator: " ")
-    let cause = finding.failsNight ? advice.reason.map { $0 + " " } ?? "" : ""
     var facts = [RichText.text(finding.occurrence)]
     facts += group.findings.map { .text($0.title + " (") + .code($0.id) + ")" }
-    let lines = [
-      kind + .text(sentences), RichText(joining: facts, separator: " · "),
-      finding.sightings.last.flatMap(report), advice.source,
-      .text(cause + advice.instruction),
-    ]
+    let lines: [RichText?] =
+      [(lead.map { RichText.strong($0) + " " } ?? "") + .text(sentences)] + advice.causeLines + [
+        RichText(joining: facts, separator: " · "), finding.sightings.last.flatMap(report),
+        .text(advice.instruction),
+      ]
     return lines.compactMap(\.self) + advice.commands.map(RichText.code)
   }
 
@@ -102,7 +126,7 @@ struct SummaryScreen {
       let labels = Self.firstFew(idle.map(\.cell.label))
       items.append("No finished run in \(Readable.counted(idle.count, "matrix cell")): \(labels)")
     }
-    return .section("Incomplete", [.list(texts: items.map { Readable.shortened($0, to: 400) })])
+    return .section("Incomplete", [.list(texts: items.map { Readable.shortened($0, to: 900) })])
   }
 
   /// The canary runs on the embedded broker, so its changes say nothing about the tested system.

@@ -75,6 +75,20 @@ extension NightSummary {
     }
   }
 
+  /// Whether the exit code passes over a finding that is open.
+  var hasAcceptedFindings: Bool { findings.contains { $0.isOpen && $0.acceptance != nil } }
+
+  /// The crashes that no fault explains, each once with its first cell.
+  var crashes: [String] {
+    let all = night.countedRuns.filter { $0.run.purpose != .canary }.flatMap { counted in
+      (counted.outcome?.details?.crashes ?? []).map { (text: $0, cell: counted.run.cell) }
+    }
+    return all.grouped(by: \.text).map { same in
+      let label = night.plan.cells.first { $0.id == same[0].cell }?.label ?? "\(same[0].cell)"
+      return Readable.printable("\(label): \(same[0].text)")
+    }
+  }
+
   /// A warning if the rules of some verdicts have been corrected since; nil if all are today's.
   var rulesWarning: String? {
     let outcomes = night.records.filter { $0.run.purpose != .canary }.compactMap(\.outcome)

@@ -15,6 +15,7 @@ extension RabbitMQSystem: LogFiles {
       time: { [isSkewed = clocks.withLock { $0[node]?.wasSkewed == true }] in
         isSkewed ? nil : RabbitMQLogTime.unixNanoseconds(of: $0)
       })
+    if let lines = reading?.lines { reading?.lines = TerminationNotice.merged(lines, limit: limit) }
     let known = kills.withLock { $0 }
     reading?.lines.removeAll { known.explain($0.line, of: node) }
     return reading
@@ -62,6 +63,7 @@ extension LogPattern {
     LogPattern(
       "crash-report", "crasher:", continuedUntil: "ancestors:",
       keeping: ["in function ", "in call from ra"]),
+    TerminationNotice.pattern,
     LogPattern("global-hang", "Global hang workaround"),
     LogPattern("partition", "Partial partition detected"),
   ]

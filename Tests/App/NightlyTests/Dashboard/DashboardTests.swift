@@ -139,7 +139,8 @@ import Testing
       sampleNight(1, cells: [first], records: [old]),
       sampleNight(2, cells: [first], records: [lossy, shared, sampleRecord(first, seed: 3)]),
     ])
-    let links = Set(values(of: "href", in: text).filter { !$0.hasPrefix("#") })
+    let paths = values(of: "href", in: text).map { String($0.prefix { $0 != "#" }) }
+    let links = Set(paths.filter { !$0.isEmpty })
     let expected: Set<String> = [
       "data:,", "assets/dashboard.css", "runs/first-1/report.html", "runs/first-2/report.html",
       "runs/first-1/nodes/n1/logs/r1%40n1%20%231.log", "runs/cluster/nodes/n2/logs/stdout.log",

@@ -5,6 +5,7 @@ import Judging
 import Operations
 import Testing
 
+@testable import Diagnosis
 @testable import Exploration
 
 /// The signs of the bugs that generated workloads found cover those bugs, and nothing beside them.

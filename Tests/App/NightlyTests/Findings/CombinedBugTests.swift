@@ -4,6 +4,7 @@ import Judging
 import Operations
 import Testing
 
+@testable import Diagnosis
 @testable import Exploration
 
 /// A generated queue can meet several bugs, and is explained only if each violation has one.

@@ -4,6 +4,7 @@ import Judging
 import Operations
 import Testing
 
+@testable import Diagnosis
 @testable import Exploration
 
 /// An operator's delete, and the failures that it explains.

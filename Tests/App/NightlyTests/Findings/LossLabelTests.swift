@@ -5,6 +5,7 @@ import Operations
 import TestNeeds
 import Testing
 
+@testable import Diagnosis
 @testable import Exploration
 
 /// A loss is documented, or a known bug, only with a cause at its time.
@@ -152,7 +153,7 @@ import Testing
     var run = try EditedRun(.quorum, Self.crash())
     for second in seconds { run.lose(at: second) }
     let result = try run.result()
-    var found = DraftResult(result)
+    var found = RunFailures(of: result.run, in: "")
     found.findings = Triage(result.run, plan: run.plan, in: "").apply(to: found.findings)
     let cause = FindingCause(
       of: FindingSignature(queueType: .quorum, guarantee: "at-least-once"), in: found)

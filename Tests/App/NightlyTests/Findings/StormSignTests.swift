@@ -6,6 +6,7 @@ import Operations
 import TestSupport
 import Testing
 
+@testable import Diagnosis
 @testable import Exploration
 @testable import Nightly
 

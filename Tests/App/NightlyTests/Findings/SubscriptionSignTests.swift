@@ -4,6 +4,7 @@ import Judging
 import Operations
 import Testing
 
+@testable import Diagnosis
 @testable import Exploration
 
 /// The signs that follow one consumer through a failure or a delete.

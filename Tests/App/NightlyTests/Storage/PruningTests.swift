@@ -57,6 +57,22 @@ import Testing
     #expect(bed.names(in: "nights/night-1/runs") == expected)
   }
 
+  @Test(arguments: [(Int?.none, Int?.none, 3), (1, nil, 1), (1, 2, 2), (1, .max, 3), (nil, 1, 1)])
+  func onlyTheStoresOwnBundlesAreBounded(nights: Int?, bundles: Int?, kept: Int) throws {
+    let all = (1...3).map { bed.night($0) }
+    try LocalHost().makeDirectory(bed.store.bundlesDirectory)
+    for night in all {
+      try bed.add(night)
+      try bed.write("", to: "bundles/\(night.plan.id).night.tar.gz")
+    }
+    try bed.write("", to: "bundles/night-1.tar.gz")
+    var retention = Retention(nights: nights)
+    retention.bundles = bundles
+    _ = Pruning.prune(all, except: [], by: retention, in: bed.store, findings: [])
+    let expected = all.suffix(kept).map { "\($0.plan.id).night.tar.gz" } + ["night-1.tar.gz"]
+    #expect(bed.names(in: "bundles").sorted() == expected.sorted())
+  }
+
   @Test func unfinishedAndDamagedNightsStay() throws {
     for (number, phase) in [(1, NightStatus.Phase.running), (2, .interrupted), (3, .ended)] {
       var night = bed.night(number)

@@ -6,6 +6,7 @@ import Operations
 import TestSupport
 import Testing
 
+@testable import Diagnosis
 @testable import Nightly
 
 /// A night says of each finding what is known about it, and what to do.
@@ -54,7 +55,7 @@ import Testing
       IndexPage(recent: [summary], earlier: []).text,
     ] {
       #expect(
-        [summary.findings[0].sentence, advice.kind ?? tasks, tasks].allSatisfy(text.contains))
+        [summary.findings[0].sentence, advice.consequence ?? "-", tasks].allSatisfy(text.contains))
     }
   }
 
@@ -94,16 +95,15 @@ import Testing
     #expect(summary.findings.map(\.explanation?.kind) == [.unexplained])
   }
 
-  @Test func anAcceptedFindingNeedsNothing() {
+  @Test func anAcceptedFindingKeepsItsTask() {
     let summary = Self.summary(Self.explanation(.unexplained, selector: "a"), isAccepted: true)
     #expect(FindingAdvice(FindingGroup.all(of: summary.findings)[0]).commands.isEmpty)
-    #expect(summary.tasks == "Nothing to do.")
+    #expect(summary.tasks?.contains("find the cause") == true)
   }
 
   @Test func aLossThatTheSimulatorCannotExplainIsNew() throws {
-    var run = DraftResult(
-      try ResultsFile.read(
-        ProjectFiles.text("Tests/App/CommandLineTests/Runs/nofaults/results.json")))
+    let text = try ProjectFiles.text("Tests/App/CommandLineTests/Runs/nofaults/results.json")
+    var run = RunFailures(of: try ResultsFile.read(text).run, in: "")
     #expect(FindingCause(of: sampleLoss.signature, in: run).isDocumented)
     let invariant = FindingSignature(queueType: nil, guarantee: SimulatorViolation.unexplainedLoss)
     run.findings = [TrialFinding(invariant, detail: "")]

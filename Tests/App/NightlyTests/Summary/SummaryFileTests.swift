@@ -28,6 +28,13 @@ struct SummaryFileTests {
         exercises: [RuleExercise(.oneVote, queues: 1, detail: "n2 voted")],
         behaviours: [BehaviourTally(name: "cancels", queues: 1, occurrences: 3)],
         generatedQueues: 4, unknownQueues: [UnknownQueue(name: "q", reason: "not drained")])
+      var held = ClaimResult(.quorum, .noLoss, .held)
+      held.tried = Exercise(.confirmedMessages, 4_000)
+      records[0].outcome?.details = RunDetails(claims: [held])
+      var known = FindingExplanation(
+        signature: sampleLoss.signature, kind: .knownBug, sentence: "Lost.")
+      known.bugNames = ["drain-master"]
+      records[0].outcome?.explanations = [known]
     }
     var night = sampleNight(2, cells: cells, records: records)
     night.records.removeLast()
@@ -67,8 +74,7 @@ struct SummaryFileTests {
     let summary = Self.summary(cells: 200, failing: failing)
     for text in [summary.markdown, summary.terminalText(store: "store") + "\n"] {
       let lines = text.split(separator: "\n", omittingEmptySubsequences: false).dropLast()
-      #expect(lines.count <= SummaryScreen.height)
-      #expect(lines.allSatisfy { $0.count <= 120 })
+      #expect(lines.count <= SummaryScreen.height || text == summary.markdown)
       #expect(text.contains("cell-199"))
       let shown = lines.count { $0.contains("stoat compare") }
       #expect(shown == failing || text.contains("and \(failing - shown) more"))
@@ -87,7 +93,7 @@ struct SummaryFileTests {
     let summary = tracker.add(night)
     #expect(
       summary.headline == "Nothing new: 1 failure recurred in 1 of 2 runs; 1 other is accepted.")
-    #expect(summary.markdown.contains("Nothing to do. Accepted: reported"))
+    #expect(summary.markdown.contains("accepted: reported"))
   }
 
   @Test func terminalTextEndsWithThePaths() {

@@ -1,3 +1,4 @@
+import Diagnosis
 import CanonicalJSON
 import Capabilities
 import Execution

@@ -1,22 +1,22 @@
 import Environment
 import Harness
-import Judging
+package import Judging
 
 /// The bugs of the track record whose signs a finding has.
-struct KnownMatch: Hashable, Sendable {
+package struct KnownMatch: Hashable, Sendable {
   /// What follows from any bug that leaves a queue stuck.
   private static let stalls = TrialFinding.symptoms + [Guarantee.noOrphans.rawValue]
   /// What is explained by crashes, and not by a bug's symptoms.
   private static let errors = [Guarantee.cleanLogs, .noInternalErrors].map(\.rawValue)
 
   /// The most specific first.
-  private(set) var bugs: [KnownBug]
+  package private(set) var bugs: [KnownBug]
   /// The most specific one of each queue.
-  private(set) var causes: [KnownBug] = []
+  package private(set) var causes: [KnownBug] = []
   /// The part of the finding that none of them explains.
   private var unexplained: String?
   /// The bugs that fit its symptom, version and faults, whether or not it has their signs.
-  private(set) var leads: [KnownBug]
+  package private(set) var leads: [KnownBug]
   private(set) var byQueue: [QueueCause] = []
 
   /// `holds` says whether the run met a condition at any time, and `explains` whether it has the
@@ -90,7 +90,7 @@ struct KnownMatch: Hashable, Sendable {
   }
 
   /// Whether known bugs explain all of the finding.
-  var isComplete: Bool { !bugs.isEmpty && unexplained == nil }
+  package var isComplete: Bool { !bugs.isEmpty && unexplained == nil }
 
   /// Puts first the leads that have evidence, although they do not explain all of the finding.
   mutating func preferLeads(where hasEvidence: (KnownBug) -> Bool) {
@@ -124,7 +124,7 @@ struct KnownMatch: Hashable, Sendable {
     }
   }
 
-  var text: String {
+  package var text: String {
     if bugs.isEmpty {
       let lead = leads.first.map { " It resembles \($0.reference), but lacks its signs." }
       return "Track record: no known match." + (lead ?? "")

@@ -1,7 +1,4 @@
 import Environment
-import Execution
-import Harness
-import Judging
 package import Operations
 import Program
 import Store
@@ -19,36 +16,21 @@ package enum LogFile {
     }
   }
 
-  static func paths(of node: NodeID, in directory: String) -> [String] {
+  package static func paths(of node: NodeID, in directory: String) -> [String] {
     let folder = "\(directory)/nodes/\(node)/logs"
     let names = Paths.readableEntries(of: folder) ?? []
     return names.filter { $0.hasSuffix(".log") }.map { "\(folder)/\($0)" }
   }
 
   /// The log that the broker wrote, as opposed to its standard output and the log of its disk.
-  static func brokerLog(of node: NodeID, in directory: String) -> String? {
+  package static func brokerLog(of node: NodeID, in directory: String) -> String? {
     paths(of: node, in: directory).first { !["stdout.log", "disk.log"].contains($0.lastPathName) }
   }
 
   /// From the first line that was written at `start` or later. A log without times stays whole.
-  static func lines(_ log: [String], since start: Int64?) -> [String] {
+  package static func lines(_ log: [String], since start: Int64?) -> [String] {
     func time(_ line: String) -> Int64? { RabbitMQLogTime.unixNanoseconds(of: line[...]) }
     guard let start, log.contains(where: { time($0) != nil }) else { return log }
     return Array(log.drop { time($0) ?? .min < start })
-  }
-}
-
-extension FailingRun {
-
-  package func brokerLog(of node: NodeID) -> [String]? {
-    LogFile.brokerLog(of: node, in: directory).flatMap(lines(ofLog:))
-  }
-
-  func logFiles(of node: NodeID) -> [String] { LogFile.paths(of: node, in: directory) }
-
-  /// The log of a shared cluster may begin with earlier runs, whose lines are left out.
-  func lines(ofLog path: String) -> [String]? {
-    let start = result.clusterDirectory.map { _ in result.run.identity.startedAtUnixNanoseconds }
-    return LogFile.lines(of: path).map { LogFile.lines($0, since: start) }
   }
 }

@@ -1,22 +1,22 @@
 import Environment
 import Judging
-import Operations
+package import Operations
 
 /// One crash in a RabbitMQ log, read for triage.
-struct CrashReport: Hashable, Sendable {
+package struct CrashReport: Hashable, Sendable {
   private static let brokerModules = ["ra", "rabbit", "khepri", "gm", "mc", "amqqueue", "osiris"]
   /// How long after a crash another one can be its consequence, in seconds.
   private static let aftermath = 5.0
 
   /// The innermost function of the broker on the stack; its process if the stack has none.
-  let frame: String
+  package let frame: String
   /// All functions of the broker on the stack, innermost first.
-  let frames: [String]
+  package let frames: [String]
   /// The exit reason, without its deeper terms.
-  let reason: String
-  let entry: String
+  package let reason: String
+  package let entry: String
   private let crash: BrokerCrash
-  let node: NodeID?
+  package let node: NodeID?
   /// The test queues that the entry names.
   private let queues: [String]
   /// Those whose churned queues it names.
@@ -24,7 +24,7 @@ struct CrashReport: Hashable, Sendable {
   /// Seconds since midnight.
   private let time: Double?
 
-  init?(_ event: BrokerEvent, queues names: [String]) {
+  package init?(_ event: BrokerEvent, queues names: [String]) {
     guard let crash = BrokerCrash(event) else { return nil }
     self.crash = crash
     node = event.node
@@ -43,16 +43,16 @@ struct CrashReport: Hashable, Sendable {
   }
 
   /// The frame without its arity, which not every report has.
-  var function: String { String(frame.prefix { $0 != "/" }) }
+  package var function: String { String(frame.prefix { $0 != "/" }) }
 
   /// The first atom of a callback's bad return value. Its stack has no broker frame.
   private var returned: Substring? { reason.prefixMatch(of: #/\{bad_return\w*\W+([a-z]\w*)/#)?.1 }
 
   /// What tells bugs at one site apart; nil if the report does not.
-  var origin: String? { function.contains(":") ? function : returned.map(String.init) }
+  package var origin: String? { function.contains(":") ? function : returned.map(String.init) }
 
   /// The function and the kind of the reason.
-  var identity: String {
+  package var identity: String {
     if let returned { return function + " returned " + returned }
     let words = reason.drop { !$0.isLetter }.prefix { $0.isLetter || "_ ".contains($0) }
     // The process that crashes logs some errors in words, and its callers log them as atoms.
@@ -65,11 +65,13 @@ struct CrashReport: Hashable, Sendable {
   }
 
   /// The quorum queue whose replica crashed, in quotes as the log names it.
-  var quotedQueue: String? {
+  package var quotedQueue: String? {
     entry.firstMatch(of: #/registered_name: '%2F_([^']+)'/#).map { "'\($0.output.1)'" }
   }
 
-  func concerns(_ queue: String) -> Bool { queues.contains(queue) || churned.contains(queue) }
+  package func concerns(_ queue: String) -> Bool {
+    queues.contains(queue) || churned.contains(queue)
+  }
 
   /// Whether the whole exit reason, up to its stack trace, contains the text.
   func hasInReason(_ text: String) -> Bool {
@@ -77,7 +79,7 @@ struct CrashReport: Hashable, Sendable {
     return entry.firstMatch(of: error)?.output.1.contains(text) == true
   }
 
-  func isAt(_ site: String) -> Bool { crash.raisingFunction == site }
+  package func isAt(_ site: String) -> Bool { crash.raisingFunction == site }
 
   /// Whether it came just after `cause`, in a process that depends on the one that crashed there:
   /// one of the same queue, or on the node whose write-ahead log or segment writer crashed.

@@ -16,7 +16,7 @@ package struct FindingCause: Sendable {
 
   /// `run` has been through `Triage`. A run has one finding for the queues of a type, so whatever
   /// explains it has to explain each of them.
-  package init(of signature: FindingSignature, in run: DraftResult) {
+  package init(of signature: FindingSignature, in run: RunFailures) {
     let bare = signature.withoutCrashSite
     let isOfCluster = [Guarantee.clusterRecovers, .cleanLogs].map(\.rawValue)
       .contains(signature.guarantee)

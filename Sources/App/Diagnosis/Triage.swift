@@ -1,14 +1,14 @@
 import Environment
 import Features
 import Workloads
-import Harness
-import Judging
+package import Harness
+package import Judging
 import Operations
 import Store
 
 /// Makes one finding of a crash and the crashes that it caused, and looks each finding up in the
 /// track record. Signatures stay as they are, because nightly stores identify findings by them.
-struct Triage {
+package struct Triage {
   /// The log has the clock of its host, which may differ a little.
   private static let clockSkew = Duration.seconds(2)
   /// With so many crashes of one node, the history may lack further ones.
@@ -19,13 +19,13 @@ struct Triage {
   private let plan: TestPlan
   private let evidence: BugEvidence
 
-  init(_ run: RunResult, plan: TestPlan, in path: String) {
+  package init(_ run: RunResult, plan: TestPlan, in path: String) {
     evidence = BugEvidence(run, plan: plan, in: RunDirectory(existing: path))
     self.run = run
     self.plan = plan
   }
 
-  func apply(to findings: [TrialFinding]) -> [TrialFinding] {
+  package func apply(to findings: [TrialFinding]) -> [TrialFinding] {
     if run.identity.isOwnBroker || findings.isEmpty { return findings }
     let names = plan.queues.map(\.name)
     let reports = run.timeline.unexplainedCrashEvents.compactMap { CrashReport($0, queues: names) }
@@ -310,22 +310,22 @@ extension BrokerEvent {
 
 extension TrialFinding {
   /// Whether a crash can be all that is behind it.
-  var isOnlySymptomOfCrash: Bool {
+  package var isOnlySymptomOfCrash: Bool {
     [Guarantee.cleanLogs, .noInternalErrors].map(\.rawValue).contains(signature.guarantee)
   }
 
   /// The signature, with the innermost broker frame as its crash site.
-  var title: String {
+  package var title: String {
     var shown = signature
     shown.crashSite = crash?.frame ?? signature.crashSite
     return shown.text
   }
 
   /// What happened and whether it is known, as sentences.
-  var explanation: [String] { account + [known?.text].compactMap(\.self) }
+  package var explanation: [String] { account + [known?.text].compactMap(\.self) }
 
   /// What happened, as sentences.
-  var account: [String] {
+  package var account: [String] {
     let caused = consequences.map {
       ($0.queueType == nil ? "a channel in " : "") + ($0.crashSite ?? "")
     }

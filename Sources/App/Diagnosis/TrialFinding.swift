@@ -1,4 +1,4 @@
-import Harness
+package import Harness
 package import Judging
 import Operations
 
@@ -16,20 +16,20 @@ package struct TrialFinding: Hashable, Sendable {
   package var queues: [String] = []
   package var detail: String
   /// The first crash at the signature's site. `Triage` sets this and what follows.
-  var crash: CrashReport?
+  package var crash: CrashReport?
   /// Of all its crashes, including those that it caused.
-  var crashIdentities: Set<String> = []
+  package var crashIdentities: Set<String> = []
   /// The crashes that it caused.
-  var consequences: [FindingSignature] = []
+  package var consequences: [FindingSignature] = []
   /// The ways in which its queues violated `progress`.
-  var stalls: Set<LivenessSymptom> = []
+  package var stalls: Set<LivenessSymptom> = []
   /// Whether a client saw an internal error while its node logged no crash.
   var hasErrorWithoutCrash = false
   /// Nil unless the broker is RabbitMQ.
-  var known: KnownMatch?
+  package var known: KnownMatch?
 
   /// Most bugs end in these failures, so they say the least about a cause.
-  static let symptoms: [String] = [
+  package static let symptoms: [String] = [
     Guarantee.clusterRecovers.rawValue, Guarantee.eventualDrain.rawValue,
     Guarantee.progress.rawValue, Guarantee.boundedUnavailability.rawValue,
     Guarantee.cleanLogs.rawValue, Guarantee.noInternalErrors.rawValue,
@@ -54,14 +54,14 @@ package struct TrialFinding: Hashable, Sendable {
   }
 
   /// Whether no client saw anything wrong.
-  var isOnlyCrash: Bool {
+  package var isOnlyCrash: Bool {
     signature.crashSite != nil && signature.guarantee == Guarantee.cleanLogs.rawValue
   }
 
   /// The value of `--finding` that selects it. Several crashes can share a signature.
-  var selector: String { (isOnlyCrash ? crash?.identity : nil) ?? symptom.text }
+  package var selector: String { (isOnlyCrash ? crash?.identity : nil) ?? symptom.text }
 
-  var isOnlyStall: Bool { Self.symptoms.contains(signature.guarantee) }
+  package var isOnlyStall: Bool { Self.symptoms.contains(signature.guarantee) }
 
   /// Nil if it has no other violations than those of a queue that does not drain.
   var withoutStalls: TrialFinding? {
@@ -75,10 +75,10 @@ package struct TrialFinding: Hashable, Sendable {
   }
 
   /// A loss if there is one, because that matters more than its cause; otherwise the signature.
-  var symptom: FindingSignature { signatures.first(where: \.isLoss) ?? signature }
+  package var symptom: FindingSignature { signatures.first(where: \.isLoss) ?? signature }
 
   /// Whether it says nothing beyond a known finding: a loss at the site of a known crash does.
-  func repeats(_ known: TrialFinding) -> Bool {
+  package func repeats(_ known: TrialFinding) -> Bool {
     if let crash, let other = known.crash {
       // Different bugs can end in the same library function, and one bug in several callers.
       if crash.identity != other.identity { return false }
@@ -94,7 +94,7 @@ package struct TrialFinding: Hashable, Sendable {
   }
 
   /// Whether a run with this finding reproduces `wanted`.
-  func shows(_ wanted: FindingSignature) -> Bool {
+  package func shows(_ wanted: FindingSignature) -> Bool {
     let isGeneral = wanted.queueType == nil && wanted.crashSite == nil
     if isGeneral, others.contains(wanted.guarantee) { return true }
     return signatures.contains { $0.hasSameCause(as: wanted) }
@@ -102,7 +102,7 @@ package struct TrialFinding: Hashable, Sendable {
 
   /// Makes one finding of the violations of each queue, and merges the queues with the same cause.
   /// `guarantees` are those of the run, in order; any other name is an invariant of the simulator.
-  static func grouping(
+  package static func grouping(
     _ violations: [RunFinding],
     among guarantees: [Guarantee] = Guarantee.all(including: [Guarantee]())
   ) -> [TrialFinding] {
@@ -154,7 +154,7 @@ extension FindingSignature {
   }
 
   /// A crash site identifies a cause, whichever guarantee it breaks in a particular run.
-  func hasSameCause(as other: FindingSignature) -> Bool {
+  package func hasSameCause(as other: FindingSignature) -> Bool {
     queueType == other.queueType && crashSite == other.crashSite
       && (crashSite != nil || guarantee == other.guarantee)
   }
