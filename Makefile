@@ -122,6 +122,7 @@ soak: test-build
 	scripts/soak/systemd
 	scripts/soak/machines
 	scripts/test/tutorials --rabbitmq
+	scripts/soak/copies
 	scripts/soak/install
 	scripts/soak/kit
 	scripts/soak/broker
@@ -156,6 +157,7 @@ bench: test-build
 	$(STOAT) bench client
 	$(STOAT) bench nightly
 	scripts/bench/ssh
+	scripts/bench/copy
 	scripts/bench/storm
 
 format: bootstrap

@@ -154,6 +154,9 @@ let targets: [Target] = [
     name: "CRabbitMQ", path: "Sources/Base/C/CRabbitMQ", pkgConfig: "librabbitmq",
     providers: [.apt(["librabbitmq-dev"])]),
   .systemLibrary(
+    name: "CSHA256", path: "Sources/Base/C/CSHA256", pkgConfig: "libcrypto",
+    providers: [.apt(["libssl-dev"])]),
+  .systemLibrary(
     name: "CSQLite", path: "Sources/Base/C/CSQLite", pkgConfig: "sqlite3",
     providers: [.apt(["libsqlite3-dev"])]),
   .systemLibrary(
@@ -224,14 +227,17 @@ let targets: [Target] = [
   module(
     .shell, "Sources/Cluster/FaultyDisk",
     ["CFuse", "CLinux", "Environment", "Locks", "Hosts", "Sockets", "DiskControl"]),
+  module(.shell, "Sources/Cluster/Copies", ["CSHA256", "Environment", "Hosts"]),
   module(.shell, "Sources/Cluster/Agent", ["Environment", "Locks", "Hosts"], optimized: false),
   module(
     .shell, "Sources/Cluster/SSH",
     ["CCrypto", "CLibSSH", "Environment", "Locks", "Digests", "Hosts"], optimized: false),
   module(
     .shell, "Sources/Cluster/RemoteHosts",
-    ["Environment", "Locks", "Digests", "CanonicalJSON", "YAMLDocuments", "Hosts", "Agent", "SSH"],
-    optimized: false),
+    [
+      "Environment", "Locks", "Digests", "CanonicalJSON", "YAMLDocuments", "Hosts", "Copies",
+      "Agent", "SSH",
+    ], optimized: false),
   module(
     .shell, "Sources/Cluster/Systems",
     [
@@ -330,8 +336,10 @@ let targets: [Target] = [
     ["Environment", "CanonicalJSON", "Harness", "Hosts", "Systems", "Store"], optimized: false),
   module(
     .shell, "Sources/App/Installation",
-    ["CScripts", "Environment", "Locks", "Features", "Hosts", "Systems", "Store", "Program"],
-    optimized: false),
+    [
+      "CScripts", "Environment", "Locks", "Features", "Hosts", "Copies", "Systems", "Store",
+      "Program",
+    ], optimized: false),
   module(
     .shell, "Sources/App/Planning",
     [
@@ -368,7 +376,7 @@ let targets: [Target] = [
       "Workloads", "Checkers", "Sessions", "Hosts", "LogScans", "RemoteHosts", "Systems",
       "Management", "RecordingProxy", "Clients", "Broker", "BrokerServer", "EmbeddedCluster",
       "Simulator", "Store", "Judging", "Capabilities", "Program", "Installation", "Planning",
-      "RunFiles", "Diagnosis", "Healing", "Evidence", nioCore, nioPosix,
+      "RunFiles", "Diagnosis", "Healing", "Evidence", "Copies", nioCore, nioPosix,
     ], optimized: false),
   module(
     .shell, "Sources/App/Evidence",
@@ -446,7 +454,10 @@ let targets: [Target] = [
     ]),
   module(
     .shell, "Sources/App/NodeCLI",
-    ["CNode", "Environment", "Sockets", "Relays", "FaultyDisk", "Agent", "Broker", "BrokerServer"]),
+    [
+      "CNode", "Environment", "Sockets", "Relays", "FaultyDisk", "Copies", "Agent", "Broker",
+      "BrokerServer",
+    ]),
   module(
     .shell, "Sources/App/StoatCLI",
     [
@@ -594,6 +605,9 @@ let targets: [Target] = [
   tests(
     .process, "Tests/Cluster/FaultyDiskTests",
     ["CLinux", "Environment", "Hosts", "DiskControl", "TestSupport", "TestNeeds"]),
+  tests(
+    .process, "Tests/Cluster/CopiesTests",
+    ["Environment", "Hosts", "Copies", "Systems", "Installation", "TestSupport", "TestNeeds"]),
   tests(
     .process, "Tests/Cluster/AgentTests",
     ["Environment", "Locks", "Hosts", "Agent", "TestSupport", "TestNeeds"]),

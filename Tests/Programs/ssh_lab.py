@@ -108,9 +108,9 @@ class Lab:
         enter = ["nsenter", "--target", init, "--mount", "--net", "--pid", "sh", "-c", command]
         return subprocess.run(enter, check=True, text=True, stdout=subprocess.PIPE).stdout
 
-    def start_sshd(self, host):
+    def start_sshd(self, host, launcher=""):
         files = f"-f /dev/null -h {ROOT}/{host}/key -E {ROOT}/{host}/sshd.log -o PidFile=none"
-        self.on(host, f"env -i /usr/sbin/sshd {files}")
+        self.on(host, f"env -i {launcher} /usr/sbin/sshd {files}")
         wait_for(lambda: self.on(host, "ss -Hltn sport 22"), "sshd")
 
     def kill_sshd(self, host):
@@ -138,12 +138,15 @@ class Lab:
     def run(self, command, code=0):
         return finish(self.start(command), code)
 
+    def user_id(self, _host: str) -> int:
+        return USER_ID
+
     def run_directories(self, host):
         return [path.name for path in (ROOT / host / "disk").glob("stoat-*/stoat-*")]
 
     def leftovers(self, host):
         """The run directories and the user's processes, apart from SSH sessions that are closing."""
-        processes = self.on(host, f"ps -u {USER_ID} -o args= || true").splitlines()
+        processes = self.on(host, f"ps -u {self.user_id(host)} -o args= || true").splitlines()
         passing = ["sshd", " agent ", "[stoat-node"]
         return self.run_directories(host) + [p for p in processes if not any(w in p for w in passing)]
 

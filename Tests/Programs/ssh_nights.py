@@ -15,7 +15,6 @@ from ssh_lab import (
     ADDRESSES,
     HOME,
     HOSTS,
-    ROOT,
     USER_ID,
     Lab,
     enter_namespaces,
@@ -209,11 +208,6 @@ def meddling(lab):
         assert re.search("The test could not run: .* host mq2", finish(run, 2))
 
 
-def tutorial(lab):
-    lab.run(f"{ROOT}/checkout/scripts/test/tutorials --rabbitmq --stoat {ROOT}/bin/stoat night")
-    lab.assert_clean()
-
-
 def generated(lab, seed, system):
     """Seven consecutive seeds have each accident once; host, moment and length are drawn."""
     rng = random.Random(seed)
@@ -263,7 +257,6 @@ def generated(lab, seed, system):
 
 if __name__ == "__main__":
     enter_namespaces()
-    cases = [doctor, unreachable, firewall, reboot, sshd, late, full_disk, meddling]
-    cases += [tutorial, generated]
+    cases = [doctor, unreachable, firewall, reboot, sshd, late, full_disk, meddling, generated]
     {case.__name__: case for case in cases}[sys.argv[2]](Lab(sys.argv[1]), *sys.argv[3:])
     print("ok:", sys.argv[2])

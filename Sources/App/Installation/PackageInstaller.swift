@@ -29,7 +29,13 @@ package struct PackageInstaller: Sendable {
         return outcome
       }
       if release.sources.contains(.condaForge), let micromamba {
-        return try await installFromCondaForge(release.version, with: micromamba)
+        do {
+          return try await installFromCondaForge(release.version, with: micromamba)
+        } catch let failure as CommandFailure
+          where failure.status == ExitStatus.unavailable && lacksToolsForOnlySource(of: release)
+        {
+          throw unavailable(release)
+        }
       }
       throw unavailable(release)
     }
@@ -55,6 +61,13 @@ package struct PackageInstaller: Sendable {
     ["bash", "apt-get", "dpkg-deb", "patchelf", "file"].filter { session.program($0) == nil }
   }
 
+  /// Whether only Debian is known to have the release, and its packages cannot be unpacked here.
+  private func lacksToolsForOnlySource(of release: RabbitMQRelease) -> Bool {
+    let known = RabbitMQRelease.catalogue.first { $0.version == release.version }
+    return known?.sources == [.debian] && release.sources.contains(.debian)
+      && !missingDebianTools.isEmpty
+  }
+
   /// micromamba's shell hook defines a function and sets MAMBA_EXE, but does not extend PATH.
   private var micromamba: String? {
     if let path = session.program("micromamba") { return path }
@@ -73,7 +86,7 @@ package struct PackageInstaller: Sendable {
           + missingDebianTools.joined(separator: ", ")
           + ". On Debian, apt-get install patchelf file provides them.")
     }
-    if release.sources.contains(.condaForge) {
+    if release.sources.contains(.condaForge), !lacksToolsForOnlySource(of: release) {
       lines.append(
         "conda-forge needs micromamba, which is not in PATH. It is a single file and needs no "
           + "root: download it as described at "

@@ -33,6 +33,7 @@ enum Invocation {
   case version
   case relay(Relay)
   case agent(Agent)
+  case copy
   case disk(Disk)
   case checkDisk(directory: String)
   case broker(ServerSettings)
@@ -40,6 +41,7 @@ enum Invocation {
   static let helpText = """
     usage: stoat-node relay --control PATH [--max-lifetime SECONDS]
            stoat-node agent --directory PATH [--lock PATH]
+           stoat-node copy
            stoat-node disk --directory PATH --control PATH [--max-lifetime SECONDS]
            stoat-node disk --check PATH
            stoat-node broker [options]
@@ -50,6 +52,7 @@ enum Invocation {
     commands
       relay   run the TCP proxy that partitions, delays or throttles traffic between nodes
       agent   execute a controller's requests, received over standard input and output
+      copy    verify or receive a copy of RabbitMQ, over standard input and output
       disk    mount a file system that injects disk faults over a directory
       broker  serve AMQP 0-9-1, standalone or as one node of a cluster
 
@@ -84,7 +87,7 @@ enum Invocation {
   private static let usualLifetime = RelayEngine.Configuration.usualLifetime.components.seconds
   private static let longestLifetime =
     RelayEngine.Configuration.longestLifetime.components.seconds
-  private static let commands = ["relay", "agent", "disk", "broker", "--help", "--version"]
+  private static let commands = ["relay", "agent", "copy", "disk", "broker", "--help", "--version"]
 
   init(_ arguments: [String]) throws(UsageError) {
     guard let command = arguments.first else { throw UsageError(message: "missing command") }
@@ -93,6 +96,9 @@ enum Invocation {
     case "--version": self = .version
     case "relay": self = try Self.relay(Array(arguments.dropFirst()))
     case "agent": self = try Self.agent(Array(arguments.dropFirst()))
+    case "copy":
+      let values = try Self.values(of: [], in: Array(arguments.dropFirst()))
+      self = values == nil ? .help(Self.helpText) : .copy
     case "disk": self = try Self.disk(Array(arguments.dropFirst()))
     case "broker": self = try Self.broker(Array(arguments.dropFirst()))
     default: throw UsageError(message: Self.unknown("command", command, among: Self.commands))

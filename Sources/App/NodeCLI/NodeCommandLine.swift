@@ -1,4 +1,5 @@
 import CNode
+import Copies
 import Environment
 import Glibc
 
@@ -29,6 +30,11 @@ private func perform(_ invocation: Invocation) async -> Int32 {
     return ExitCode.success
   case .relay(let options): return runRelay(options)
   case .agent(let options): return await runAgent(options)
+  case .copy:
+    // It removes its staging directory when the controller has gone.
+    for number in [SIGPIPE, SIGHUP, SIGXFSZ] { signal(number, SIG_IGN) }
+    let isIntact = CopyReceiver(input: STDIN_FILENO, output: STDOUT_FILENO).serve()
+    return isIntact ? ExitCode.success : ExitCode.failure
   case .disk(let options): return runDisk(options)
   case .checkDisk(let directory): return checkDisk(directory)
   case .broker(let settings): return runBroker(settings)

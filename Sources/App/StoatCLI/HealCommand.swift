@@ -47,7 +47,7 @@ struct Heal: AsyncParsableCommand {
   @Flag(help: "Also clean up active runs, which breaks them.")
   var force = false
 
-  @Flag(help: "Also remove stoat-node from remote hosts.")
+  @Flag(help: "Also remove stoat-node and the copies of RabbitMQ from remote hosts.")
   var purge = false
 
   @Option(
@@ -71,7 +71,7 @@ struct Heal: AsyncParsableCommand {
       if reached?.hosts.isEmpty == true { try found?.missing.check() }
       try await heal(reached?.hosts ?? [], cluster, named: spec?.inventory.hosts.map(\.name) ?? [])
       if purge {
-        for host in reached?.hosts ?? [] { try await host.leaveNothing() }
+        for host in reached?.hosts ?? [] { try await removePrograms(from: host) }
       }
     } catch {
       await reached?.close()
@@ -79,6 +79,14 @@ struct Heal: AsyncParsableCommand {
     }
     await reached?.close()
     try found?.missing.check()
+  }
+
+  private func removePrograms(from host: ReachedHost) async throws {
+    for name in try await host.removeCopies() {
+      Terminal.say(
+        Terminal.printable("removed \(host.copiesDirectory)/\(name) on \(host.host.name)"))
+    }
+    try await host.leaveNothing()
   }
 
   private func heal(_ others: [ReachedHost], _ cluster: ClusterAccess?, named: [String])

@@ -9,6 +9,7 @@ import Hosts
 import Judging
 import RemoteHosts
 import Report
+import Scenarios
 import Systems
 
 /// `stoat doctor --hosts`: what other hosts have and lack for a run.
@@ -17,6 +18,8 @@ struct HostsReview {
     "address", "directory", "machine", "processors", "memory", "free disk", "clock ahead by",
     "RabbitMQ", "Erlang", "root", "nft partitions", "packet faults", "disk faults",
   ]
+
+  private static let noFUSE = "no FUSE"
 
   let system: SystemSpec
 
@@ -29,11 +32,15 @@ struct HostsReview {
       return []
     }
     if hosts.hosts.isEmpty { return unreached.lines }
-    var missing = unreached.lines + (await showTable(of: hosts))
-    let checks: [() async throws -> Void] = [
-      { try await hosts.checkDisks() }, { _ = try await system.resolved(on: hosts).factory() },
+    // If this fails, so does the second check, which reports it.
+    let copies = try? await RabbitMQCopies(for: system, on: hosts)
+    var missing = unreached.lines + (await showTable(of: hosts, copies: copies))
+    var checks: [() async throws -> Void] = [
+      { try await hosts.checkDisks() },
+      { _ = try await system.resolved(on: hosts, copies: copies).factory() },
       { try await checkPorts(of: hosts) },
     ]
+    for copy in copies?.all ?? [] { checks.append { try await review(copy) } }
     for check in checks {
       do {
         try await check()
@@ -43,6 +50,20 @@ struct HostsReview {
     }
     await hosts.close()
     return missing
+  }
+
+  private func review(_ copy: RabbitMQCopy) async throws {
+    try await copy.check()
+    var lacking: [String] = []
+    for host in copy.hosts.hosts where await !copy.isPresent(on: host) {
+      lacking.append(host.host.name)
+    }
+    let text =
+      lacking.isEmpty
+      ? "the hosts have a copy of RabbitMQ \(copy.version), which each run verifies"
+      : "the first run copies RabbitMQ \(copy.version) and its Erlang from this machine to "
+        + lacking.joined(separator: ", ")
+    Terminal.say("ok       \(Terminal.printable(text))")
   }
 
   /// Tries both ends of the range from which a run takes its ports.
@@ -62,12 +83,12 @@ struct HostsReview {
   }
 
   /// Returns what it finds missing.
-  private func showTable(of hosts: ReachedHosts) async -> [String] {
+  private func showTable(of hosts: ReachedHosts, copies: RabbitMQCopies?) async -> [String] {
     let columns = Lock<[String: [String]]>([:])
     let warnings = Lock(HostProblems())
     let problems = await hosts.problems { (host) async throws(SystemFailure) in
       let review = try await HostReview(of: host)
-      let cells = await column(of: host, review) { doubt in
+      let cells = await column(of: host, review, copies: copies) { doubt in
         warnings.withLock { $0.add(doubt, of: host.host.name) }
       }
       columns.withLock { $0[host.host.name] = cells }
@@ -85,13 +106,30 @@ struct HostsReview {
     for line in warnings.withLock({ $0.lines }) {
       Terminal.say("warning  \(Terminal.printable(line))")
     }
+    if cells.values.contains(where: { $0.last == Self.noFUSE }) {
+      Terminal.say("warning  \(Self.omissionsWithoutFUSE)")
+    }
     return problems.lines
   }
 
-  private func column(of host: ReachedHost, _ review: HostReview, warn: (SystemFailure) -> Void)
-    async -> [String]
-  {
-    let found = try? await system.resolved(on: ReachedHosts([host])).installation
+  private static var omissionsWithoutFUSE: String {
+    let names = ScenarioLibrary.all.filter { scenario in
+      scenario.steps.contains(where: \.fault.kind.needsFaultFileSystem)
+    }.map(\.name)
+    let (suite, others) = (
+      names.filter(ScenarioLibrary.suite.contains),
+      names.filter { !ScenarioLibrary.suite.contains($0) }
+    )
+    return "unless every host has FUSE, the \(ScenarioLibrary.suiteName) suite leaves out "
+      + "\(Readable.list(suite)), and these scenarios cannot run: \(others.joined(separator: ", "))"
+  }
+
+  private func column(
+    of host: ReachedHost, _ review: HostReview, copies: RabbitMQCopies?,
+    warn: (SystemFailure) -> Void
+  ) async -> [String] {
+    let alone = ReachedHosts([host])
+    let found = try? await system.resolved(on: alone, copies: copies).installation
     if case .unsupported(let reason)? = found?.erlangCompatibility {
       warn(SystemFailure(.unavailable, reason))
     }
@@ -102,7 +140,7 @@ struct HostsReview {
     } catch {
       // Only disk faults need it.
       warn(error)
-      diskFaults = "no FUSE"
+      diskFaults = Self.noFUSE
     }
     let absent = system.traits.isRabbitMQ ? "none" : "not needed"
     let mayFilter = review.isRootAllowed && review.hasFilter

@@ -92,7 +92,9 @@ final class RunConsole: Sendable {
     }
     return try await InterruptWatch.run {
       do {
-        let value = try await body(pool)
+        let value = try await CopyDisplay.showing(isQuiet: self.output.quiet) {
+          try await body(pool)
+        }
         await stop()
         if let halt = RunPool.halt { Terminal.complain(Readable.printable(halt.message)) }
         return value

@@ -95,6 +95,17 @@ package final class HostReach: Sendable {
       reason: { process.errors.lastWords })
   }
 
+  /// Starts another command of `stoat-node` on the present connection.
+  func startProgram(_ command: String) async throws(SystemFailure) -> SSHProcess {
+    guard let visit = state.withLock({ $0 }) else {
+      throw failure(.failed, "the connection was lost")
+    }
+    return try await named { () async throws(SystemFailure) in
+      try await visit.session.start(
+        "exec \(visit.survey.program(program.digest)) \(command)", timeout: patience.step)
+    }
+  }
+
   /// Removes what no run needs any more: the host's program and the marks of runs. Its directory
   /// goes too if nothing else is in it. No agent may be there.
   package func removeProgram() async throws(SystemFailure) {
@@ -150,7 +161,8 @@ package final class HostReach: Sendable {
     guard survey.machine == HostSurvey.own else {
       throw failure(
         .unavailable,
-        "the host runs \(survey.machine), but stoat-node was built for \(HostSurvey.own)")
+        "the host runs \(survey.machine), but the programs that Stoat copies to it were built for "
+          + "\(HostSurvey.own). Run Stoat on a machine of the host's architecture")
     }
     return survey
   }

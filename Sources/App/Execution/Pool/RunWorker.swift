@@ -152,6 +152,8 @@ package final class RunWorker: Sendable {
       await hosts?.close()
       throw CancellationError()
     }
+    // Before the monitor starts, which would take a busy link for an outage.
+    let copies = try await copyRabbitMQ(of: spec.system, to: hosts)
     let schedule = spec.plan.schedule
     let monitor = HostMonitor(
       hosts?.hosts ?? [],
@@ -159,7 +161,7 @@ package final class RunWorker: Sendable {
         || schedule.steps.contains(where: \.fault.kind.damagesDisk))
     let recording: Result<RecordedRun, any Error> = await monitor.watching {
       do {
-        let system = try await preflight(spec, on: hosts)
+        let system = try await preflight(spec, on: hosts, copies: copies)
         return .success(try await record(request, on: system, monitor: monitor, tell: tell))
       } catch {
         return .failure(error is ClusterRunFailure ? error : await monitor.cause(of: error))
@@ -177,9 +179,28 @@ package final class RunWorker: Sendable {
     return try recording.get()
   }
 
+  /// Gives the hosts back if it fails. Throws `HostFailure` if it makes sense to wait for them.
+  private func copyRabbitMQ(of system: SystemSpec, to hosts: ReachedHosts?) async throws
+    -> RabbitMQCopies?
+  {
+    guard let hosts, let inventory = system.hosts else { return nil }
+    do {
+      let copies = try await RabbitMQCopies(for: system, on: hosts)
+      for copy in copies.all { try await copy.send { self.settings.observe(.warning($0)) } }
+      return copies
+    } catch {
+      await settings.leases.giveBack(hosts, of: inventory, isClean: false)
+      guard adopt({ $0.hosts = nil }) else { throw CancellationError() }
+      guard let failure = error as? SystemFailure, failure.isTemporary else { throw error }
+      throw HostFailure(.beforeRun, failure.description, status: CommandFailure(failure).status)
+    }
+  }
+
   /// The command has checked this too, but without the hosts, and a stored spec has no command.
-  private func preflight(_ spec: RunSpec, on hosts: ReachedHosts?) async throws -> ResolvedSystem {
-    let system = try await spec.system.resolved(on: hosts)
+  private func preflight(_ spec: RunSpec, on hosts: ReachedHosts?, copies: RabbitMQCopies? = nil)
+    async throws -> ResolvedSystem
+  {
+    let system = try await spec.system.resolved(on: hosts, copies: copies)
     for plan in spec.plans { try system.admit(plan) }
     return system
   }

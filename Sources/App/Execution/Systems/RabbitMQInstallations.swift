@@ -19,13 +19,13 @@ struct RabbitMQInstallations: Sendable {
   private var missingNext: CommandFailure?
   private let spec: SystemSpec
 
-  init(of spec: SystemSpec, on hosts: ReachedHosts?) async throws {
+  init(of spec: SystemSpec, on hosts: ReachedHosts?, copies: RabbitMQCopies?) async throws {
     self.spec = spec
     if spec.version != nil, spec.home != nil {
       throw CommandFailure.usage("use either --rabbitmq or --rabbitmq-home, not both")
     }
     if let hosts {
-      places = try await Self.find(spec, on: hosts)
+      places = try await Self.find(spec, on: hosts, copies: copies)
       (first, next) = (places[0].installation, places[0].next)
       return
     }
@@ -58,8 +58,8 @@ struct RabbitMQInstallations: Sendable {
     }
   }
 
-  /// Hosts need a named version to be installed here, because they have it at the same path. Any
-  /// other directory may exist only there.
+  /// Hosts need a named version to be installed here, because they get a copy of it. Any other
+  /// directory may exist only there.
   private func findLocally(in home: () async throws -> String?) async throws -> (
     RabbitMQInstallation?, CommandFailure?
   ) {
@@ -74,20 +74,21 @@ struct RabbitMQInstallations: Sendable {
     }
   }
 
-  /// The RabbitMQ of each host, looked for on all of them at the same time.
-  private static func find(_ spec: SystemSpec, on hosts: ReachedHosts) async throws
-    -> [RabbitMQHost]
+  /// The RabbitMQ of each host, looked for on all of them at the same time. A copy counts whether
+  /// or not it has been made.
+  private static func find(
+    _ spec: SystemSpec, on hosts: ReachedHosts, copies known: RabbitMQCopies?
+  )
+    async throws -> [RabbitMQHost]
   {
     let home = try await home(of: spec)
     let upgraded: String?? =
       if let target = spec.upgradeTo { try await Self.home(ofUpgrade: target) } else { nil }
+    let copies = if let known { known } else { try await RabbitMQCopies(for: spec, on: hosts) }
     let results = await atOnce(hosts.hosts) { (host) async throws(SystemFailure) in
-      let installation = try await RabbitMQInstallation.find(
-        home: host.reach.entry.rabbitmqHome ?? home, on: host.host)
-      var found = RabbitMQHost(host.nodeHost, installation)
-      if let upgraded {
-        found.next = try await RabbitMQInstallation.find(home: upgraded, on: host.host)
-      }
+      let own = host.reach.entry.rabbitmqHome ?? home
+      var found = RabbitMQHost(host.nodeHost, try await find(copies.first, orIn: own, on: host))
+      if let upgraded { found.next = try await find(copies.next, orIn: upgraded, on: host) }
       return found
     }
     var problems = HostProblems()
@@ -96,6 +97,13 @@ struct RabbitMQInstallations: Sendable {
     }
     try problems.check()
     return try results.map { try $0.get() }
+  }
+
+  private static func find(_ copy: RabbitMQCopy?, orIn home: String?, on host: ReachedHost)
+    async throws(SystemFailure) -> RabbitMQInstallation
+  {
+    if let installation = copy?.installation(on: host) { return installation }
+    return try await RabbitMQInstallation.find(home: home, on: host.host)
   }
 
   /// The directory of the chosen RabbitMQ; nil for the system package.
@@ -110,7 +118,7 @@ struct RabbitMQInstallations: Sendable {
   }
 
   /// The directory of a version in the user's cache; nil if it is the machine's own version.
-  private static func home(ofVersion version: String) async throws -> String? {
+  static func home(ofVersion version: String) async throws -> String? {
     if !UnpackedRabbitMQ.has(version),
       (try? await RabbitMQInstallation.local(home: nil))?.version == version
     {

@@ -47,14 +47,16 @@ package struct ResolvedSystem: Sendable {
 
 extension SystemSpec {
   /// Looks the system up on this machine, or on its hosts once they have been reached. Throws for
-  /// malformed options, but not for what this machine lacks.
-  package func resolved(on reached: ReachedHosts? = nil) async throws -> ResolvedSystem {
+  /// malformed options, but not for what this machine lacks. `copies` are determined if not given.
+  package func resolved(on reached: ReachedHosts? = nil, copies: RabbitMQCopies? = nil)
+    async throws -> ResolvedSystem
+  {
     try checkValues()
     var installations: RabbitMQInstallations?
     var capabilities: SystemCapabilities
     switch broker {
     case .rabbitmq:
-      let found = try await RabbitMQInstallations(of: self, on: reached)
+      let found = try await RabbitMQInstallations(of: self, on: reached, copies: copies)
       installations = found
       capabilities = .rabbitMQ(
         found.release, upgrade: found.upgrade, usesKhepri: usesKhepri,

@@ -31,7 +31,9 @@ final class NightConsole: Sendable {
     if !isQuiet { tell(announcement) }
     let ending = try await InterruptWatch.finish {
       defer { self.log.withLock { Terminal.tell($0.finish()) } }
-      return try await driver.run()
+      return try await CopyDisplay.showing(isQuiet: self.isQuiet, tell: self.tell) {
+        try await driver.run()
+      }
     } onInterrupt: {
       self.tell("stoat: interrupted: stopping all clusters")
       await driver.stop()

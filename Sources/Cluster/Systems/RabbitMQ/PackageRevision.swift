@@ -1,13 +1,13 @@
 import Environment
-import Hosts
+package import Hosts
 
 /// The package of the distribution that a file came with; its revision may hold patches that the
 /// program's own version does not tell.
-enum PackageRevision {
+package enum PackageRevision {
   private static let query = "/usr/bin/dpkg-query"
 
   /// `rabbitmq-server 3.10.8-1.1+deb12u1`; nil if no package has the file, or nobody can say.
-  static func ofFile(_ path: String, on host: any Host) async -> String? {
+  package static func ofFile(_ path: String, on host: any Host) async -> String? {
     guard let owners = await answer(["--search", path], on: host),
       let name = owner(in: owners, of: path),
       let version = await answer(["--show", "--showformat=${Version}", name], on: host),

@@ -124,7 +124,7 @@ private struct InstallationSearch {
       "RabbitMQ is not installed\(host.onName): there is no \(scripts[0]). Install it with "
         + "'apt-get install rabbitmq-server'; the service need not be running. "
         + "Without root, or for another version, run 'stoat rabbitmq install VERSION' and use "
-        + "--rabbitmq VERSION.")
+        + "--rabbitmq VERSION\(host.onName.isEmpty ? "" : ", which Stoat copies to the hosts").")
   }
 
   private var noErlang: SystemFailure {

@@ -72,6 +72,17 @@ import Testing
     #expect(leftovers == [])
   }
 
+  @Test(arguments: [true, false])
+  func aVersionThatOnlyDebianHasNamesTheMissingTool(hasMicromamba: Bool) async throws {
+    for name in ["bash", "apt-get", "dpkg-deb", "file"] { try write("bin/\(name)") }
+    if hasMicromamba { try write("bin/micromamba", "#!/bin/sh\necho no such package\nexit 1\n") }
+    let result = try await stoat(
+      ["rabbitmq", "install", "4.3.6"], with: ["PATH": scratch.file("bin")])
+    #expect(result.ending == .exited(69) && result.errors.contains("not in PATH: patchelf."))
+    #expect(!result.errors.contains("micromamba"), "\(result.errors)")
+    #expect(leftovers == [])
+  }
+
   @Test func anArchiveGetsASuitableErlang() async throws {
     try await writeArchive("a.tar.gz", version: "3.13.2")
     try writeErlang("old", version: "25.3")
