@@ -83,7 +83,8 @@ def nights(lab: BareLab) -> None:
     lab.start_sshd("mq2")
     records = HOME / "nights/latest/records"
     wait_for(lambda: any("the disk is full" in file.read_text() for file in records.glob("*.json")), "the error")
-    assert [lab.stored(host) for host in HOSTS] == [[], [VERSION], [VERSION]]
+    stored = [lab.stored(host) for host in HOSTS]
+    assert stored == [[], [VERSION], [VERSION]], (stored, [file.read_text() for file in records.glob("*.json")])
     sh(f"mount -o remount,size=2g {ROOT}/mq1/disk")
     assert f"copied RabbitMQ {VERSION} to mq1: " in finish(night)
     assert tested_versions(HOME / "nights") == [VERSION]
@@ -151,9 +152,8 @@ def package(lab: BareLab) -> None:
     """Without a version, the hosts get the controller's package. A host's own RabbitMQ stays."""
     terminal = lab.run(f"script -qec '{COMPARE}' /dev/null")
     assert re.search(r"\[[#-]{20}\] \d+ of \d+ MiB", terminal)
-    assert "copied RabbitMQ" in terminal and "used the package rabbitmq-server" in (
-        HOME / "runs/latest/results.json"
-    ).read_text()
+    assert "copied RabbitMQ" in terminal
+    assert "used the package rabbitmq-server" in (HOME / "runs/latest/results.json").read_text()
 
     (beam,) = lab.store("mq2").glob("*/erlang/erts-*/bin/beam.smp")
     content = beam.read_bytes()
@@ -191,6 +191,7 @@ def tutorial(lab: BareLab) -> None:
     compared = ["3.13.7", "4.2.5"]
     for version in compared:
         lab.install(version)
+    sh("for package in /usr/lib/rabbitmq /usr/lib/erlang; do mount -t tmpfs none $package; done")
     lab.run(f"{ROOT}/checkout/scripts/test/tutorials --rabbitmq --stoat {ROOT}/bin/stoat --keep tutorial night")
     print((HOME / "tutorial/night-1.txt").read_text())
     assert tested_versions(HOME / "tutorial/night/nightly") == compared

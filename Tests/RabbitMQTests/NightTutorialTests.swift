@@ -1,9 +1,15 @@
+import Hosts
 import TestNeeds
 import TestSupport
 import Testing
 
-@Suite(.needs(.rabbitMQ, .root)) struct NightTutorialTests {
-  @Test func theCommandsLeadFromThreeHostsToASignedNight() async throws {
-    try await expectProgram("Tests/Programs/ssh_nights.py", ["tutorial"], prints: "ok: tutorial")
+@Suite(
+  .needs(.rabbitMQ, .root, gate: .extended),
+  .enabled(
+    if: ["3.13.7", "4.2.5"].allSatisfy { LocalHost().isDirectory(TestedRabbitMQ.home(of: $0)) },
+    "needs RabbitMQ 3.13.7 and 4.2.5, which make test-all installs with micromamba"))
+struct NightTutorialTests {
+  @Test func theCommandsLeadFromThreeBareHostsToASignedNight() async throws {
+    try await expectProgram("Tests/Programs/ssh_copies.py", ["tutorial"], prints: "ok: tutorial")
   }
 }

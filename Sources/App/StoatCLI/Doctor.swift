@@ -36,7 +36,7 @@ struct Doctor: AsyncParsableCommand {
   @Option(help: "With hosts: the system that will run, rabbitmq or embedded.")
   var system = "rabbitmq"
 
-  @Option(help: "With hosts: the RabbitMQ version that runs copy there. (default: their package)")
+  @Option(help: "With hosts: the RabbitMQ version that will run. (default: their package)")
   var rabbitmq: String?
 
   @Option(help: "With hosts: the RabbitMQ that the upgrade fault switches to. (default: none)")
