@@ -78,13 +78,12 @@ def nights(lab: BareLab) -> None:
     stall_transfer(lab, "mq2")
     night = lab.start(NIGHT)
     await_stall(lab, "mq2")
-    lab.kill_sshd("mq2")
-    lab.on("mq2", "nft delete table ip stall")
-    lab.start_sshd("mq2")
+    # The sessions end, and sshd keeps listening.
+    lab.on("mq2", f"kill -KILL $(pgrep -u {lab.user_id('mq2')} sshd); nft delete table ip stall")
     records = HOME / "nights/latest/records"
     wait_for(lambda: any("the disk is full" in file.read_text() for file in records.glob("*.json")), "the error")
     stored = [lab.stored(host) for host in HOSTS]
-    assert stored == [[], [VERSION], [VERSION]], (stored, [file.read_text() for file in records.glob("*.json")])
+    assert stored == [[], [VERSION], [VERSION]], stored
     sh(f"mount -o remount,size=2g {ROOT}/mq1/disk")
     assert f"copied RabbitMQ {VERSION} to mq1: " in finish(night)
     assert tested_versions(HOME / "nights") == [VERSION]

@@ -4,7 +4,7 @@ import Locks
 import Report
 
 /// Shows the copying of RabbitMQ to the hosts: a progress bar on a terminal, and otherwise a line
-/// at the start and every ten seconds.
+/// after one second and then every ten.
 final class CopyDisplay: Sendable {
   private static let erase = "\r\u{1B}[K"
   private static let cells = 20
@@ -43,7 +43,7 @@ final class CopyDisplay: Sendable {
           String(repeating: "#", count: filled) + String(repeating: "-", count: Self.cells - filled)
         let line = "[\(bar)] \(amount) · copying \(subject)"
         Terminal.tell(Self.erase + Readable.shortened(line, to: max(20, Terminal.width) - 2))
-      } else if last.map({ progress.elapsed - $0 >= ProgressLine.plainInterval }) ?? true {
+      } else if progress.elapsed >= last.map({ $0 + ProgressLine.plainInterval }) ?? .seconds(1) {
         last = progress.elapsed
         tell("copying \(subject): \(amount)")
       }

@@ -35,11 +35,19 @@ extension ReachedHost {
         return try await transfer(files, to: directory, progress)
       } catch {
         if error.kind == .unavailable || Task.isCancelled { throw error }
-        // The agent reconnects, and takes the host's lock again.
-        _ = try await probe()
+        try await reconnect(after: error)
       }
     }
     return try await transfer(files, to: directory, progress)
+  }
+
+  /// Any call makes the agent reconnect, and take the host's lock again.
+  private func reconnect(after cause: SystemFailure) async throws(SystemFailure) {
+    do throws(SystemFailure) {
+      _ = try await probe()
+    } catch {
+      throw SystemFailure(error.kind, "\(cause), and now \(error)")
+    }
   }
 
   private func transfer(
