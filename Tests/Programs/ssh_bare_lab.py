@@ -7,14 +7,14 @@ from ssh_lab import HOME, HOSTS, ROOT, USER_ID, Lab, sh
 
 # By host: the login name, the user ID and the home.
 USERS = {
-    "mq1": ("anna", 4301, "/home/anna"),
-    "mq2": ("ben", 4302, "/home/lab users/ben"),
-    "mq3": ("cleo", 4303, "/srv/cleo"),
+    "mq1": ("anna", 4301, "/srv/anna"),
+    "mq2": ("ben", 4302, "/srv/lab users/ben"),
+    "mq3": ("cleo", 4303, "/mnt/cleo"),
 }
 # The installed versions of whoever runs the tests, and of the lab's controller.
 OUTER_CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "stoat")
 CACHE = HOME / ".cache/stoat"
-HIDDEN = ["/usr/lib/rabbitmq", "/usr/lib/erlang", OUTER_CACHE, HOME, ROOT / "bin"]
+HIDDEN = ["/usr/lib/rabbitmq", "/usr/lib/erlang", OUTER_CACHE, HOME, ROOT / "bin", "/srv", "/mnt"]
 
 
 class BareLab(Lab):
@@ -25,7 +25,7 @@ class BareLab(Lab):
                 passwd.write(f"{name}:*:{number}:{number}::{home}:/bin/bash\n")
                 config.write(f"Host {host}\n  User {name}\n")
         for host in HOSTS:
-            assert not self.on(host, "command -v erl; find /usr/lib /home /srv /var/tmp -name beam.smp")
+            assert not self.on(host, "command -v erl; find /usr/lib /srv /mnt /var/tmp -name beam.smp")
 
     def boot(self, host: str) -> None:
         super().boot(host)
@@ -33,7 +33,7 @@ class BareLab(Lab):
             return
         _, number, home = USERS[host]
         key = (HOME / ".ssh/id_ed25519.pub").read_text().strip()
-        hide = [f"[ ! -d '{path}' ] || mount -t tmpfs -o mode=755 none '{path}'" for path in [*HIDDEN, "/home", "/srv"]]
+        hide = [f"[ ! -d '{path}' ] || mount -t tmpfs -o mode=755 none '{path}'" for path in HIDDEN]
         login = [f"mkdir -p '{home}/.ssh'", f"echo '{key}' >'{home}/.ssh/authorized_keys'"]
         self.on(host, "\n".join(["set -e", *hide, *login, f"chown -R {number} '{home}'"]))
 

@@ -38,7 +38,7 @@ def tested_versions(store: Path) -> list[str]:
     for run in json.loads((store / "latest/summary.json").read_text())["runs"]:
         if run["purpose"] != "canary":
             environment = (store / run["directory"] / "environment.json").read_text()
-            versions += re.findall(r"/rabbitmq-copies/([^/]+)-\w+/home/sbin/rabbitmq-server", environment)
+            versions += re.findall(r"/rabbitmq-copies/([^/]+)-\w+/rabbitmq/sbin/rabbitmq-server", environment)
     return sorted(versions)
 
 
@@ -162,7 +162,7 @@ def package(lab: BareLab) -> None:
     assert beam.read_bytes() == content and lab.stamps("mq1") == untouched
 
     (copy,) = lab.store("mq1").glob("[0-9]*")
-    own = f"/var/tmp/{copy.relative_to(ROOT / 'mq1/disk')}"
+    own = f"/var/tmp/{copy.relative_to(ROOT / 'mq1/disk')}/rabbitmq"
     hosts = HOME / "hosts.yaml"
     hosts.write_text(hosts.read_text().replace("ssh: mq1", f"ssh: mq1, rabbitmq-home: {own}"))
     (copy / "mine").touch()

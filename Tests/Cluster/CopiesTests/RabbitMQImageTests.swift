@@ -20,7 +20,8 @@ import Testing
     let directory = try #require(host.resolvedPath(scratch.path)) + "/" + image.name
     #expect(try await Transfer.run(image.files(in: directory), to: directory) == .missing)
 
-    var found = try await RabbitMQInstallation.find(home: directory, on: host, searchPath: [])
+    var found = try await RabbitMQInstallation.find(
+      home: directory + "/rabbitmq", on: host, searchPath: [])
     let expected = image.installation(in: directory)
     found.packages = expected.packages
     #expect(found == expected)

@@ -76,7 +76,7 @@ struct ELFFile: Sendable {
       precondition(hasRoom(forSearchPath: newPath), "the new search path fits")
       try overwrite(at: searchPath.offset, with: newPath.utf8 + [0])
     }
-    // The kernel reads the interpreter's path by file offset, so it need not be in a loaded segment.
+    // The kernel reads the interpreter's path by file offset, so no segment has to contain it.
     if let newInterpreter, let header = interpreter?.header {
       let text = newInterpreter.utf8 + [0]
       for (field, value) in [(8, content.count), (32, text.count)] {

@@ -6,8 +6,8 @@ package import Systems
 
 /// A RabbitMQ of this machine with its Erlang, as files that can run in any directory of a host.
 ///
-/// A copy has the directories `home` and `erlang`, and next to them the shared libraries that were
-/// installed with the Erlang. Erlang's sources and documentation are left out.
+/// A copy has the directories `rabbitmq` and `erlang`, and next to them the shared libraries that
+/// were installed with the Erlang. Erlang's sources and documentation are left out.
 package struct RabbitMQImage: Sendable {
   private static let omittedDirectories = ["doc", "examples", "man", "src"]
 
@@ -60,7 +60,7 @@ package struct RabbitMQImage: Sendable {
     let script = LocalHost().resolvedPath(original.serverScript) ?? original.serverScript
     let home = "/" + script.fields(separatedBy: "/").dropLast(2).joined(separator: "/")
     // A tree in which a broker has run has its configuration and data there.
-    try files.add(tree: home, as: "home", skipping: ["etc", "var"].contains)
+    try files.add(tree: home, as: "rabbitmq", skipping: ["etc", "var"].contains)
     name = "\(original.version)-\(files.digest.prefix(12))"
     self.original = original
     self.files = files
@@ -70,7 +70,7 @@ package struct RabbitMQImage: Sendable {
   /// The installation that a copy in this directory is.
   package func installation(in directory: String) -> RabbitMQInstallation {
     var copy = original
-    copy.serverScript = directory + "/home/sbin/rabbitmq-server"
+    copy.serverScript = directory + "/rabbitmq/sbin/rabbitmq-server"
     copy.erlangRoot = directory + "/erlang"
     copy.erlCall = copy.erlangRoot + original.erlCall.dropFirst(original.erlangRoot.count)
     copy.epmd = copy.erlangRoot + original.epmd.dropFirst(original.erlangRoot.count)
