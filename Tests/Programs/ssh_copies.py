@@ -17,13 +17,6 @@ VERSION = "4.0.5"
 DOCTOR = "stoat doctor --hosts hosts.yaml"
 COMPARE = "stoat compare --hosts hosts.yaml --scenario none --load 3s --queue-types quorum --no-control"
 NIGHT = "stoat nightly night.yaml --store nights --new"
-UPGRADE = """
-name: upgrade
-summary: Upgrade one node.
-tail: 3s
-steps:
-  - {at: 2s, fault: upgrade, target: n1}
-"""
 
 
 def describe_night(*versions: str) -> None:
@@ -173,8 +166,7 @@ def package(lab: BareLab) -> None:
 def upgrade(lab: BareLab, first: str, second: str) -> None:
     for version in [first, second]:
         lab.install(version)
-    (HOME / "upgrade.yaml").write_text(UPGRADE)
-    options = f"--scenario upgrade.yaml --queue-types quorum --no-control --rabbitmq {first} --upgrade-to {second}"
+    options = f"--scenario rolling-upgrade --queue-types quorum --no-control --rabbitmq {first} --upgrade-to {second}"
     lab.run(f"stoat compare --hosts hosts.yaml {options}")
     assert all(lab.stored(host) == sorted([first, second]) for host in HOSTS)
 
