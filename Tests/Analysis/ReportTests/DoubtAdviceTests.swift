@@ -43,6 +43,13 @@ import Testing
       advice.step.contains("mq2") == isUnplanned && advice.cause.contains("not confirmed empty"))
   }
 
+  @Test func aViolationOfTheSameQueueComesFirst() throws {
+    var failed = result(isDrained: false)
+    failed.run.queues[0].claimed = [.exclusiveHold]
+    #expect(
+      try #require(DoubtAdvice(failed)).cause.hasPrefix("The same queue violated exclusive-hold"))
+  }
+
   @Test func aCrashIsNamedWithItsKnownSite() throws {
     let crash = BrokerEvent(kind: .logged, node: NodeID(3), detail: Self.mirrorCrash)
     let open = result(isDrained: false, [(50, crash)])

@@ -70,7 +70,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("spoiled", "could not run: the disk was full on host mq2"), ("failing", "Unexplained"),
+    ("spoiled", "could not run: the disk was full on host mq2"), ("failing", "Cause: unexplained"),
   ])
   func aNightOfRules5Opens(night: String, text: String) async throws {
     try await unpack("../rules-5.tar.gz")

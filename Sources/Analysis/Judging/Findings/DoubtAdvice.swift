@@ -39,7 +39,10 @@ package struct DoubtAdvice: Hashable, Sendable {
   private static func advice(about doubt: RunDoubt, in run: RunResult) -> DoubtAdvice {
     var direct = directAdvice(about: doubt, in: run)
     if case .incomplete = doubt, run.warnings.contains(where: \.spoilsRun) { return direct }
-    if let earlier = unplannedFailure(in: run) ?? crash(behind: doubt, in: run) {
+    let causes = [
+      unplannedFailure(in: run), crash(behind: doubt, in: run), violation(behind: doubt, in: run),
+    ]
+    if let earlier = causes.compactMap(\.self).first {
       direct.cause = earlier.cause + " " + direct.cause
       direct.step = earlier.step
     } else if let overload = run.overload {
@@ -75,6 +78,16 @@ package struct DoubtAdvice: Hashable, Sendable {
       DoubtAdvice(
         $0.sentence, step: "Treat it as a broker failure: read \"Broker crashes\" in the report.")
     }
+  }
+
+  /// A queue that has failed often cannot be drained either.
+  private static func violation(behind doubt: RunDoubt, in run: RunResult) -> DoubtAdvice? {
+    guard case .undecided(let kind, let guarantee, .unknown) = doubt else { return nil }
+    let open = run.queues(of: kind).filter { $0.finding(guarantee)?.judgement.verdict == .unknown }
+    let violated = open.flatMap { $0.deciding.filter($0.violates) }.uniqued().map(\.rawValue)
+    if violated.isEmpty { return nil }
+    return DoubtAdvice(
+      "the same queue violated \(Readable.list(violated))", step: "Resolve that failure first.")
   }
 
   private static func directAdvice(about doubt: RunDoubt, in run: RunResult) -> DoubtAdvice {

@@ -95,7 +95,7 @@ extension ClaimTable {
         || row.isTested && (!isBrief || row.claim == .guarantee(.linearizableFIFO))
     }
     var lines = shown.map { row in
-      [RichText.text(isNarrow ? row.claim.name : Readable.shortened(row.claim.statement, to: 72))]
+      [RichText.text(isNarrow ? row.claim.name : Readable.shortened(row.claim.statement, to: 90))]
         + row.cells.map { cell in
           let hasShare =
             cell.runs.count > 1 && cell.status != .notTested && cell.count(cell.status) > 0
