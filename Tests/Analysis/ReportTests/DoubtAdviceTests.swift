@@ -40,7 +40,8 @@ import Testing
     #expect(
       (advice.cause.contains("host mq2") && advice.cause.contains("partition")) == isUnplanned)
     #expect(
-      advice.step.contains("mq2") == isUnplanned && advice.cause.contains("not confirmed empty"))
+      advice.step.contains("mq2") == isUnplanned
+        && advice.cause.contains("at-least-once is unknown"))
   }
 
   @Test func aViolationOfTheSameQueueComesFirst() throws {

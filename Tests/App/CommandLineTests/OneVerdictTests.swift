@@ -193,7 +193,7 @@ import Testing
     #expect(table.contains("| \(run.verdict.rawValue) |"), "\(table)")
     let matrix = try await stoat(["report", "--format", "matrix"])
     let marks = run.required.map { guarantee in
-      let row = matrix.split(separator: "\n").first { $0.hasPrefix("| \(guarantee.rawValue) |") }
+      let row = matrix.split(separator: "\n").first { $0.contains("(`\(guarantee.rawValue)`) |") }
       return row.map { $0.split(separator: "|")[1].trimmed } ?? ""
     }
     #expect(marks.allSatisfy { $0.hasPrefix("held") } || run.verdict != .valid, "\(matrix)")

@@ -1,5 +1,6 @@
 import CanonicalJSON
 import Hosts
+import Store
 import TestNeeds
 import TestSupport
 import Testing
@@ -78,6 +79,20 @@ import Testing
     try await expectExit(0, "nightly", "--store", "nights", "--rebuild")
     let summary = LocalHost().readText(scratch.file("nights/nights/\(night)/summary.md"))
     #expect(summary?.contains(text) == true)
+  }
+
+  @Test func aNightWithClaimsOpensAndItsClaimsAreVerified() async throws {
+    try await unpack("../claims-1.tar.gz")
+    try await expectExit(0, "verify", "store/nights/first")
+    for _ in 1...2 { try await expectExit(0, "bundle", "store", "--in-store") }
+    try await expectExit(0, "verify", "store/bundles/first.night.tar.gz")
+    let path = scratch.file("store/nights/first/summary.json")
+    let summary = try #require(LocalHost().readText(path))
+    try SmallFile.replace(
+      path,
+      with: Array(summary.replacing(#""status": "violated""#, with: #""status": "held""#).utf8))
+    let output = try await expectExit(1, "verify", "store/nights/first")
+    #expect(output.contains("records in claims"), "\(output)")
   }
 
   @Test func theExportsKeepTheirVerdicts() async throws {

@@ -43,6 +43,9 @@ package struct DoubtAdvice: Hashable, Sendable {
       unplannedFailure(in: run), crash(behind: doubt, in: run), violation(behind: doubt, in: run),
     ]
     if let earlier = causes.compactMap(\.self).first {
+      if case .undecided(let kind, _, _) = doubt {
+        direct.cause = "For \(kind.displayName) queues, \(doubt.brief)."
+      }
       direct.cause = earlier.cause + " " + direct.cause
       direct.step = earlier.step
     } else if let overload = run.overload {
@@ -121,7 +124,9 @@ package struct DoubtAdvice: Hashable, Sendable {
     }
     if let undrained {
       let left = run.faultSpans.filter { $0.undone == nil }.map { "\"\($0.label)\"" }
-      let state = Readable.shortened(undrained.event.detail, to: 200)
+      // The reason of `eventual-drain` already describes the last poll.
+      let state =
+        guarantee == .eventualDrain ? "" : Readable.shortened(undrained.event.detail, to: 200)
       return DoubtAdvice(
         text + (state.isEmpty ? "" : ". At the end: \(state)"),
         step: left.isEmpty

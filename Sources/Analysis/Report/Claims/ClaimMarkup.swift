@@ -41,7 +41,7 @@ struct ClaimMarkup {
       let faults = runs.reduce(0) { $0 + $1.faults.count }
       let effort = "\(Readable.counted(runs.count, "run")), \(Readable.counted(faults, "fault"))"
       return .tag(
-        "th", ["scope": "col"], Markup(column.kind.displayName),
+        "th", ["scope": "col"], Markup(column.typeName),
         .tag("span", ["class": "note"], Markup(column.broker.brief)),
         .tag("span", ["class": "note"], Markup(effort)))
     }

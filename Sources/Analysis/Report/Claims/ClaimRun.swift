@@ -46,7 +46,7 @@ package struct ClaimRun: Hashable, Sendable {
     plan = "\(run.identity.directory) \(run.identity.startedAtUnixNanoseconds) \(run.identity.seed)"
     faults = run.verifiedFaultNames
     results = ClaimResult.all(in: result)
-    causes = result.knownCauses
+    causes = run.isImported ? [] : result.knownCauses
     figures = run.queueTypes.map { type in
       var figures = Figures(type.kind)
       figures.confirmed = type.count(.confirmed) ?? 0

@@ -57,7 +57,7 @@ extension ClaimTable {
   /// With the version, if the table has several.
   package func title(of column: Column) -> String {
     let hasVersions = columns.contains { $0.broker != column.broker }
-    return (hasVersions ? column.broker.brief + " " : "") + column.kind.displayName
+    return (hasVersions ? column.broker.brief + " " : "") + column.typeName
   }
 
   /// For each column, whether it can lose confirmed messages; then which queue type was safer.

@@ -10,6 +10,11 @@ package struct ClaimTable: Sendable {
   package struct Column: Hashable, Sendable {
     package let broker: BrokerName
     package let kind: QueueKind
+
+    /// Another tool's history does not state its queue type.
+    var typeName: String {
+      broker.stored.hasPrefix(SystemLabel.imported) ? "imported" : kind.displayName
+    }
   }
 
   /// What the runs of a column say about a claim.

@@ -95,7 +95,7 @@ extension ClaimViolation {
     switch cause?.kind {
     case .documented?:
       let text =
-        "Cause: RabbitMQ documents this for \(column.kind.displayName) queues under such faults"
+        "Cause: RabbitMQ documents this for \(column.typeName) queues under such faults"
       return [.text(text + " (") + RichText(joining: documentation, separator: " and ") + ")."]
     case .knownBug? where !bugs.isEmpty: return bugs.map(line)
     case .knownBug?: return [.text("Cause: a known bug. " + (cause?.lead ?? ""))]
@@ -135,7 +135,7 @@ extension ClaimViolation {
     case .documented?:
       return column.kind == .stream
         ? "protect a majority of the nodes against a common power loss"
-        : "replace \(column.kind.displayName) queues with quorum queues"
+        : "replace \(column.typeName) queues with quorum queues"
     case .knownBug? where !bugs.isEmpty:
       let unfixed = bugs.filter { $0.fix(after: column.broker.version) == nil }.map(\.scenario)
       let steps = [
@@ -167,7 +167,7 @@ extension ClaimViolation {
   /// The consequence, then what happened where, then the cause.
   var lines: [RichText] {
     let places = sightings.prefix(5).map { RichText.link($0.scenario, to: $0.link) }
-    let subject = "\(Readable.sentence(column.kind.displayName)) queues on \(column.broker.text)"
+    let subject = "\(Readable.sentence(column.typeName)) queues on \(column.broker.text)"
     let seen = night.map { "Night \($0) saw it in " } ?? "Seen in "
     let more = sightings.count > places.count ? " and \(sightings.count - places.count) more" : ""
     return [

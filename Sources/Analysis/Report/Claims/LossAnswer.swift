@@ -35,7 +35,7 @@ package struct LossAnswer: Hashable, Sendable {
   var tone: Tone { kind == .noneFound ? .plain : kind == .unknown ? .doubtful : .bad }
 
   var title: String {
-    "\(Readable.sentence(column.kind.displayName)) queues on \(column.broker.text) \(words)."
+    "\(Readable.sentence(column.typeName)) queues on \(column.broker.text) \(words)."
   }
 
   var advice: String? {
@@ -72,7 +72,8 @@ extension ClaimTable {
         : "\(Readable.count(lost)) of \(Readable.count(confirmed)) in \(places) (\(lossy.count) of "
           + "\(Readable.counted(runs.count, "run")))"
       let causes = losses.map(\.briefCause).uniqued().joined(separator: "; ")
-      return answer(.lost, [amount + (causes.isEmpty ? "." : ": \(causes).")])
+      return answer(
+        .lost, [amount + (causes.isEmpty ? "." : ": \(causes)."), losses.first?.cause?.lead])
     }
     let tested = runs.filter { run in
       run.results.contains { $0.kind == column.kind && $0.claim == .noLoss && $0.status == .held }
@@ -85,7 +86,7 @@ extension ClaimTable {
       return answer(
         .atRisk,
         [
-          "\(when): \(detail) (\(risk.briefCause)).",
+          "\(when): \(detail) (\(risk.briefCause)).", risk.cause?.lead,
           clean.map { "These runs lost none of \($0)." },
         ])
     }

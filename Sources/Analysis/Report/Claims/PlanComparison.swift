@@ -115,6 +115,6 @@ extension ClaimTable {
     if clauses.isEmpty { return "" }
     let risk = own.contains(where: \.risksLoss) ? ", so they can lose messages too" : ""
     return
-      " But \(column.kind.displayName) queues violated \(Readable.list(clauses.uniqued()))\(risk)."
+      " But \(column.typeName) queues violated \(Readable.list(clauses.uniqued()))\(risk)."
   }
 }

@@ -63,8 +63,12 @@ package struct NightlyFile: Sendable {
     }
     jobs = try root.optional("jobs")?.integer(in: 1...64)
     retention.nights = try root.optional("keep-nights")?.integer(in: 1...100_000)
-    retention.bundles = try root.optional("keep-bundles").map {
-      (try? $0.string()) == "all" ? .max : try $0.integer(in: 1...100_000)
+    retention.bundles = try root.optional("keep-bundles").map { reader in
+      if (try? reader.string()) == "all" { return .max }
+      guard let nights = try? reader.integer(in: 1...100_000) as Int else {
+        throw reader.mismatch(expected: "a number of nights from 1 to 100000, or all")
+      }
+      return nights
     }
     seeds = try root.optional("seeds").map { try readSeeds($0, in: document) }
     explore = try root.optional("explore").map { try ExploreEntry($0, in: document) }

@@ -33,7 +33,9 @@ enum ClaimsDocument {
     let cells = elements(document["columns"]).flatMap { column in
       elements(column["cells"]).compactMap { cell -> String? in
         let counts = ["violated", "not_promised", "held"].map { cell["runs"]?[$0] ?? .null }
-        let status = cell["earlier_night"] == .null ? cell["status"] : nil
+        let isCarried =
+          cell["earlier_night"] != .null && cell["status"] == .string(ClaimStatus.violated.rawValue)
+        let status = isCarried ? nil : cell["status"]
         let isDecided =
           status == .string(ClaimStatus.held.rawValue) || counts.contains { $0 != .integer(0) }
         let place = [column["system"], column["queue_type"], cell["claim"], cell["rule"]]

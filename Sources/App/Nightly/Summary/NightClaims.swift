@@ -59,9 +59,13 @@ extension FindingGroup {
     guard !own.isEmpty else { return nil }
     var violation = ClaimViolation(
       of: own.map(\.claim), by: kind, on: outcome.system, cause: first.explanation?.cause)
-    violation.details = own.filter { !$0.claim.isRule }.map(\.detail)
+    violation.details = violation.claims.filter { !$0.isRule }.compactMap { claim in
+      own.first { $0.claim == claim }?.detail
+    }
     violation.sightings = [
-      .init(scenario: first.cell.label, link: link(sighting.night, sighting.record))
+      .init(
+        scenario: first.cell.settings.first { $0.name == "scenario" }?.value ?? first.cell.label,
+        link: link(sighting.night, sighting.record))
     ]
     violation.night = first.isSeenTonight ? nil : sighting.night.description
     return violation

@@ -130,17 +130,21 @@ private enum SummaryDocument {
   private static func run(_ counted: CountedRun, of night: NightID) -> JSONValue {
     let directory = counted.record?.directory.map { "nights/\(night)/runs/\($0)" }
     let errors: [String] = counted.record?.errors ?? []
-    return [
+    let members: JSONValue = [
       "cell": .string(counted.run.cell.description),
       "seed": .string(String(counted.run.seed)),
       "purpose": .string(counted.run.purpose.rawValue),
       "state": .string(counted.progress.rawValue),
       "verdict": .optionalText(counted.outcome?.verdict.rawValue),
       "inconclusive": .optionalText(counted.outcome?.inconclusive),
-      "cause": .optionalText(counted.advice?.cause),
-      "next_step": .optionalText(counted.advice?.step),
       "errors": .texts(errors),
       "directory": .optionalText(directory),
     ]
+    // Verification compares this list with those of earlier releases, which have no advice.
+    guard let advice = counted.advice, case .object(let known) = members else { return members }
+    return .object(
+      known + [
+        JSONMember("cause", .string(advice.cause)), JSONMember("next_step", .string(advice.step)),
+      ])
   }
 }

@@ -149,6 +149,13 @@ extension NightSummary {
       clauses.append("no findings in \(runs)")
     }
     if gone > 0 { clauses.append("\(Readable.counted(gone, "earlier finding")) not seen again") }
+    let waiting = causes.count {
+      $0.isOpen && !$0.isSeenTonight && ($0.status == .notRetested || $0.acceptance != nil)
+    }
+    if waiting > 0 {
+      clauses.append(
+        "\(Readable.counted(waiting, "earlier failure is", "earlier failures are")) still open")
+    }
     let inconclusive = cells.reduce(0) { $0 + $1.inconclusive }
     let share =
       inconclusive > 0 ? ", with " + Readable.counted(inconclusive, "inconclusive run") : ""

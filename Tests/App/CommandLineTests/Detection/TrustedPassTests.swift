@@ -45,7 +45,8 @@ import Testing
     let accepted = "accepted: [{guarantee: eventual-drain, reason: Known.}]"
     try scratch.write("n.yaml", "seeds: [1]\noptions: {\(options)}\n\(accepted)")
     #expect(
-      try await scratch.expectRun("nightly n.yaml -q", exits: 2).contains("at-least-once unknown"))
+      try await scratch.expectRun("nightly n.yaml -q", exits: 2).contains(
+        "at-least-once is unknown"))
   }
 
   @Test func anAssessmentWithoutAFaultSaysSoFirst() async throws {

@@ -30,7 +30,10 @@ struct SummaryFileTests {
         generatedQueues: 4, unknownQueues: [UnknownQueue(name: "q", reason: "not drained")])
       var held = ClaimResult(.quorum, .noLoss, .held)
       held.tried = Exercise(.confirmedMessages, 4_000)
-      records[0].outcome?.details = RunDetails(claims: [held])
+      let advice = try? DoubtAdvice(
+        JSONReader(["cause": "mq2 stalled.", "next_step": "Check it."], path: "$"))
+      records[0].outcome?.details = RunDetails(claims: [held], doubt: advice)
+      records[0].outcome?.inconclusive = "the queue was not confirmed empty"
       var known = FindingExplanation(
         signature: sampleLoss.signature, kind: .knownBug, sentence: "Lost.")
       known.bugNames = ["drain-master"]
