@@ -91,7 +91,7 @@ import Testing
     try SmallFile.replace(
       path,
       with: Array(summary.replacing(#""status": "violated""#, with: #""status": "held""#).utf8))
-    let output = try await expectExit(1, "verify", "store/nights/first")
+    let output = try await expectExit(65, "verify", "store/nights/first")
     #expect(output.contains("records in claims"), "\(output)")
   }
 

@@ -66,9 +66,10 @@ package struct DoubtAdvice: Hashable, Sendable {
       run.hosts.isEmpty
       ? "the machine's load and the nodes' logs"
       : "the load, disk and network of " + (failure.nodes.isEmpty ? "the hosts" : nodes)
+    let time = Readable.time(
+      unixNanoseconds: run.identity.startedAtUnixNanoseconds &+ failure.at.nanoseconds)
     return DoubtAdvice(
-      "from \(Readable.offset(failure.at - .zero)), \(events.joined(separator: " and ")), which "
-        + "no step had planned",
+      "at \(time), \(events.joined(separator: " and ")), which no step had planned",
       step: Readable.printable("Check \(suspect) at that time, then repeat the run."))
   }
 

@@ -1,4 +1,5 @@
 import Environment
+import Features
 import Harness
 package import Judging
 package import Operations
@@ -71,14 +72,8 @@ package struct ClaimViolation: Hashable, Sendable {
 
   /// The first release in which all of its bugs that have a fix are fixed.
   package var fixedVersion: String? {
-    bugs.compactMap { $0.fix(after: column.broker.version) }.max { first, second in
-      let (left, right) = (Self.numbers(of: first), Self.numbers(of: second))
-      return left.lexicographicallyPrecedes(right)
-    }
-  }
-
-  private static func numbers(of version: String) -> [Int] {
-    version.split(separator: ".").compactMap { Int($0) }
+    bugs.compactMap { $0.fix(after: column.broker.version) }
+      .max { BrokerRelease(numbersIn: $0) < BrokerRelease(numbersIn: $1) }
   }
 }
 
@@ -139,7 +134,7 @@ extension ClaimViolation {
     case .knownBug? where !bugs.isEmpty:
       let unfixed = bugs.filter { $0.fix(after: column.broker.version) == nil }.map(\.scenario)
       let steps = [
-        fixedVersion.map { "upgrade to RabbitMQ \($0) or later" },
+        fixedVersion.map { "upgrade to RabbitMQ \($0) or later" + mirroringNote(for: $0) },
         unfixed.isEmpty
           ? nil : "read what triggers \(Readable.list(unfixed)), which has no fix yet",
       ]
@@ -147,6 +142,12 @@ extension ClaimViolation {
     default:
       return "find the cause of the failure in \(sightings.first?.scenario ?? "the run")"
     }
+  }
+
+  private func mirroringNote(for version: String) -> String {
+    let releases = [column.broker.version, version].map { BrokerRelease(numbersIn: $0) }
+    return releases.map { $0.has(.mirroredQueues) } == [true, false]
+      ? ", which has no mirrored queues" : ""
   }
 
   /// The cause in a few words, such as `the known bug outdated-ack, fixed in 4.3.3`.

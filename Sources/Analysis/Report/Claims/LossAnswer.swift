@@ -26,7 +26,9 @@ package struct LossAnswer: Hashable, Sendable {
     switch kind {
     case .lost: "lost confirmed messages"
     case .atRisk: "can lose confirmed messages"
-    case .noneFound: "lost no confirmed message in these runs"
+    case .noneFound:
+      column.lossByDesign.map { "lost no confirmed message here, but can lose them \($0)" }
+        ?? "lost no confirmed message in these runs"
     case .unknown: "were not tested for loss"
     }
   }
@@ -40,6 +42,14 @@ package struct LossAnswer: Hashable, Sendable {
 
   var advice: String? {
     remedies.isEmpty ? nil : "To do: \(remedies.prefix(2).joined(separator: "; "))."
+  }
+}
+
+extension ClaimTable.Column {
+  /// When RabbitMQ's queues of this type lose messages without any bug.
+  fileprivate var lossByDesign: String? {
+    guard broker.isRabbitMQ else { return nil }
+    return kind == .plain ? "with their node" : kind == .mirrored ? "in a partition" : nil
   }
 }
 
@@ -115,8 +125,8 @@ extension ClaimTable {
   private static func limit(of column: Column) -> String? {
     guard column.broker.isRabbitMQ else { return nil }
     switch column.kind {
-    case .plain: return "They have one copy, so they can lose messages with their node."
-    case .mirrored: return "RabbitMQ documents that they can lose messages in a partition."
+    case .plain: return "They keep only one copy."
+    case .mirrored: return "RabbitMQ documents their loss in a partition."
     case .quorum, .stream:
       let count = KnownBug.losingMessages(of: column.kind, on: column.broker.version).count
       if count == 0 { return nil }

@@ -103,6 +103,7 @@ extension ClaimTable {
         ? "both lost confirmed messages" : "with the same plan, neither lost a confirmed message"
       return Readable.sentence(
         "\(start)these runs rank neither mirrored nor quorum queues as safer: \(reason).")
+        + (hasLost(.quorum) ? "" : qualification(of: Column(broker: broker, kind: .quorum)))
     }
   }
 

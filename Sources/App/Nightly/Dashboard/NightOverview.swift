@@ -21,7 +21,7 @@ struct NightOverview {
     let filter = DashboardPage.filter(statuses: Self.statuses)
     if isRunning { return header(link: link) + findings + filter }
     let comparison = summary.comparison
-    let gaps = (hasTasks ? summary.gaps : []) + summary.crashes.prefix(10)
+    let gaps = (hasTasks ? summary.gaps : []) + summary.otherCrashes.prefix(10)
     let answers =
       claims.answerBlocks + [.note(.text(comparison.scope ?? ""))]
       + gaps.map { .paragraph(.text($0).toned(.doubtful)) }

@@ -168,7 +168,10 @@ extension NightSummary {
       tasks.append("take the next step of each inconclusive run, then start a new night")
     }
     if !crashes.isEmpty, exitCode == 0 { tasks.append("look into the crashes in the broker logs") }
-    if tasks.isEmpty { return exitCode == 0 && rulesWarning == nil ? "Nothing to do." : nil }
+    if tasks.isEmpty {
+      return exitCode == 0 && rulesWarning == nil
+        ? "Nothing to do for the faults that were tested." : nil
+    }
     return "To do: \(tasks.joined(separator: "; "))."
   }
 }

@@ -61,7 +61,7 @@ struct SummaryScreen {
       section("Failing", failing, showing: shown), gaps,
       section("Other findings", others, showing: shown - failing.count),
       .section(
-        "Broker crashes", [.list(texts: Array(summary.crashes.prefix(store == nil ? 10 : 3)))]),
+        "Broker crashes", [.list(texts: Array(summary.otherCrashes.prefix(store == nil ? 10 : 3)))]),
     ]
     let tables =
       store == nil

@@ -79,8 +79,18 @@ extension NightSummary {
   var hasAcceptedFindings: Bool { findings.contains { $0.isOpen && $0.acceptance != nil } }
 
   /// The crashes that no fault explains, each once with its first cell.
-  var crashes: [String] {
-    let all = night.countedRuns.filter { $0.run.purpose != .canary }.flatMap { counted in
+  var crashes: [String] { crashes(in: night.countedRuns) }
+
+  /// Without those that the cause of an inconclusive run names.
+  var otherCrashes: [String] {
+    crashes(
+      in: night.countedRuns.filter { run in
+        !(run.outcome?.details?.crashes ?? []).allSatisfy { run.advice?.cause.contains($0) == true }
+      })
+  }
+
+  private func crashes(in runs: [CountedRun]) -> [String] {
+    let all = runs.filter { $0.run.purpose != .canary }.flatMap { counted in
       (counted.outcome?.details?.crashes ?? []).map { (text: $0, cell: counted.run.cell) }
     }
     return all.grouped(by: \.text).map { same in

@@ -26,9 +26,12 @@ enum TerminationNotice {
       if isReported { return nil }
       var report = line
       report.pattern = crashReport
+      let text = line.line[start.upperBound...]
+      let module = text.firstMatch(of: #/Callback modules? = \[?(\w+)/#)?.output.1
       report.line =
-        head + "terminated, without a crash report: exception exit: "
-        + reason(in: line.line[start.upperBound...])
+        head + "terminated, without a crash report: "
+        + (module.map { "initial call: \($0):init/1 " } ?? "")
+        + "exception exit: " + reason(in: text)
       return report
     }
   }
