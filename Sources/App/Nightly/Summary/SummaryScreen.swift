@@ -57,11 +57,12 @@ struct SummaryScreen {
     let opening: [Block] = [
       .text(summary.headline), .text(summary.tasks), .text(summary.rulesWarning),
     ]
+    let crashes = Array(summary.otherCrashes.prefix(store == nil ? 10 : 3))
     let findings = [
       section("Failing", failing, showing: shown), gaps,
       section("Other findings", others, showing: shown - failing.count),
       .section(
-        "Broker crashes", [.list(texts: Array(summary.otherCrashes.prefix(store == nil ? 10 : 3)))]),
+        "Broker crashes", [.list(texts: crashes)]),
     ]
     let tables =
       store == nil
