@@ -102,13 +102,6 @@ struct FigureTable {
     keys.filter { MeasureCatalogue.measure($0) == nil && $0.behaviourName == nil }
   }
 
-  /// The guarantees that are required or were judged for any queue.
-  var guarantees: [Guarantee] {
-    run.guarantees.filter { guarantee in
-      run.queues.contains { $0.concerns(guarantee) || $0.finding(guarantee) != nil }
-    }
-  }
-
   static func cell(_ measure: ReportedMeasure, _ value: MeasureValue?) -> TextTable.Cell {
     var tone = Tone.plain
     if case .count(let count) = value, count > 0 {
