@@ -1,22 +1,19 @@
 import Foundation
 import Testing
 
-/// docs/guides/extending.md shows the program of Examples/PromptDelivery, which CI builds and
-/// tests.
+/// The code samples of docs/guides/extending.md come from files that CI builds and tests.
 @Suite struct TutorialTextTests {
-  static let files = ["Sources/prompt-stoat/main.swift"]
-
-  @Test(arguments: files)
-  func aCodeBlockIsTheFileOfTheExample(path: String) throws {
-    let file = try checkoutFile("Examples/PromptDelivery/\(path)")
-    let isShown = try checkoutFile("docs/guides/extending.md")
-      .contains("**`\(path)`**\n\n```swift\n\(file)```\n")
-    #expect(isShown, "docs/guides/extending.md differs from \(path)")
-  }
-
-  @Test func noOtherFileIsShown() throws {
-    let captions = try checkoutFile("docs/guides/extending.md").split(separator: "\n")
-      .filter { $0.hasPrefix("**`") }.map { String($0.dropFirst(3).dropLast(3)) }
-    #expect(captions == Self.files)
+  @Test func eachCodeSampleIsPartOfItsFile() throws {
+    let page = try checkoutFile("docs/guides/extending.md")
+    let parts = page.components(separatedBy: "```swift\n")
+    #expect(parts.count > 1)
+    for (before, after) in zip(parts, parts.dropFirst()) {
+      // A sample follows its path, written as **`path`**.
+      let caption = try #require(before.split(separator: "\n").last)
+      let path = String(caption.dropFirst(3).dropLast(3))
+      let sample = after.components(separatedBy: "```\n")[0]
+      let isCurrent = try checkoutFile(path).contains(sample)
+      #expect(isCurrent, "docs/guides/extending.md differs from \(path)")
+    }
   }
 }
