@@ -1,4 +1,4 @@
-# Each bug of docs/reference/results.md on a version that has it and on one that does not, so the night
+# Each bug of docs/reports/README.md on a version that has it and on one that does not, so the night
 # ends with findings. Install the versions first.
 #
 #   stoat nightly scripts/matrices/track-record.yaml --store runs/track-record

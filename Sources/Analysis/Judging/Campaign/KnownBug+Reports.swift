@@ -25,29 +25,30 @@ extension KnownBug {
 
   /// The page that describes it, relative to the manual's folder.
   package var report: String {
-    Self.reportNames[scenario].map { "reports/\($0)" }
-      ?? (Self.withoutReport.contains(scenario)
-        ? "reference/results.md" : "reports/\(scenario).md")
+    if Self.withoutReport.contains(scenario) { return "reports/README.md" }
+    return "reports/" + (Self.reportNames[scenario] ?? "\(scenario).md")
   }
 
-  /// The reports that are not named after their bugs.
+  /// The reports that are not named after their bugs. Bugs with one cause share a report.
   private static let reportNames = [
     "uncommitted-tail": "quorum-uncommitted-tail.md",
     "leader-change-while-down": "quorum-consumers-lost-twice.md",
+    "surviving-consumer": "quorum-consumers-lost-twice.md",
     "lost-deliveries": "quorum-lost-deliveries.md",
     "same-leader-again": "quorum-same-leader-again.md",
-    "delete-during-boot": "delete-during-boot.yaml",
-    "replica-after-delete": "replica-after-delete.yaml",
-    "restart-during-delete": "restart-during-delete.yaml",
-    "timer-without-log-writer": "timer-without-log-writer.yaml",
+    "late-down": "missed-nodeup.md",
+    "publisher-after-same-leader": "unannounced-leader.md",
+    "settle-after-redeclare": "stale-ack-tags.md",
+    "snapshot-tail": "snapshot-gap.md",
   ]
 
-  /// Only the track record lists these.
+  /// Only the index describes these.
   private static let withoutReport: Set<String> = [
-    "consumer-priority", "cut-while-resuming", "drain-master", "exclusive-partition",
-    "full-queue-failover", "late-dead-letter-worker", "many-consumers", "remove-during-upgrade",
-    "reset-peers", "resubscribe", "rewritten-wal-batch", "sibling-unbind", "slow-publisher",
-    "stream-election", "stream-replica-removed", "stream-resend",
-    "stream-subscribe-during-retention", "surviving-consumer", "terminating-follower",
+    "consumer-priority", "cut-while-resuming", "delete-during-boot", "drain-master",
+    "exclusive-partition", "full-queue-failover", "late-dead-letter-worker", "many-consumers",
+    "remove-during-upgrade", "replica-after-delete", "reset-peers", "restart-during-delete",
+    "resubscribe", "rewritten-wal-batch", "sibling-unbind", "slow-publisher", "stream-election",
+    "stream-replica-removed", "stream-resend", "stream-subscribe-during-retention",
+    "terminating-follower", "timer-without-log-writer",
   ]
 }

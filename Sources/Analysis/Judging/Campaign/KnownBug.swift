@@ -2,7 +2,7 @@ import Features
 package import Harness
 package import Operations
 
-/// A RabbitMQ bug that a library scenario reproduces; a row of docs/reference/results.md.
+/// A RabbitMQ bug that a library scenario reproduces; a row of docs/reports/README.md.
 package struct KnownBug: Hashable, Sendable {
   /// Something without which a run cannot have met the bug.
   package enum Condition: Hashable, Sendable {

@@ -1,5 +1,5 @@
 extension ScenarioLibrary {
-  /// Each reproduces one bug of docs/reference/results.md. They expect nothing, because the outcome
+  /// Each reproduces one bug of docs/reports/README.md. They expect nothing, because the outcome
   /// depends on the version.
   static let bugReproductions = quorumQueueBugs + mirroredQueueBugs + clusteringBugs
 

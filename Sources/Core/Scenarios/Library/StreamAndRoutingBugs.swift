@@ -1,5 +1,5 @@
 extension ScenarioLibrary {
-  /// Each reproduces one bug of docs/reference/results.md.
+  /// Each reproduces one bug of docs/reports/README.md.
   static let streamAndRoutingBugs = [
     """
     name: stream-resend
