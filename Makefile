@@ -141,6 +141,7 @@ soak: test-build
 	scripts/soak/nightly
 	scripts/soak/accidents
 	scripts/soak/slurm
+	scripts/soak/reports
 
 # Ratios measured side by side: recording against a plain write, checking against a plain pass, our
 # client against rabbitmq-c, our SSH sessions against OpenSSH's.
