@@ -64,6 +64,16 @@ import Testing
   }
 
   @Test(arguments: [
+    ("inconsistent-database: running_partitioned_network", true),
+    ("partition: Partial partition detected", true), ("global-hang: Global hang workaround", false),
+    ("error: [error] a write failed", false), (mirrorCrash, false),
+  ])
+  func faultsExplainOnlyTheirNotices(line: String, isExplained: Bool) {
+    let event = BrokerEvent(kind: .logged, node: NodeID(3), detail: line)
+    #expect(result(isDrained: true, [(25, event)]).run.logsOnlyNotices == isExplained)
+  }
+
+  @Test(arguments: [
     RunWarning.Kind.historyWrite, .truncated, .shortLoad, .skippedStep, .hostFailure,
   ])
   func everySpoiledRunHasACauseAndAStep(kind: RunWarning.Kind) throws {

@@ -44,8 +44,9 @@ extension RunResult {
   /// a partition.
   package var logsOnlyNotices: Bool {
     let lines = timeline.brokerEvents.map(\.event).filter { $0.kind == .logged }
+    let notices = ["inconsistent-database: ", "partition: "]
     return !faultSpans.isEmpty && unplannedFailure == nil && timeline.unexplainedCrashEvents.isEmpty
-      && !lines.contains { SimulatorViolation($0) != nil }
+      && lines.allSatisfy { BrokerCrash($0) != nil || notices.contains(where: $0.detail.hasPrefix) }
   }
 
   /// A node, with its host if that is another machine: `n2 (host mq2)`.
