@@ -43,6 +43,7 @@ package struct PackageInstaller: Sendable {
 
   private func existing(_ version: String, from source: InstallSource?) throws -> InstallOutcome? {
     guard let name = installedName(of: version) else { return nil }
+    try UnpackedRabbitMQ.checkNotMoved(name)
     let actual = UnpackedRabbitMQ.source(of: name)
     if let source, source != actual {
       throw CommandFailure.conflict(with: name, "from \(actual.rawValue)")

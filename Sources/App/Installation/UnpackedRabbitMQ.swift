@@ -37,6 +37,7 @@ package enum UnpackedRabbitMQ {
   package static func home(_ version: String) throws -> String {
     let versions = Self.versions
     if let found = RabbitMQRelease.match(version, among: versions) {
+      try checkNotMoved(found)
       return directory(of: found) + "/home"
     }
     let others = versions.isEmpty ? "none" : versions.joined(separator: ", ")
@@ -47,6 +48,18 @@ package enum UnpackedRabbitMQ {
     throw CommandFailure(
       ExitStatus.unavailable,
       "RabbitMQ \(version) is not installed (available: \(others)): \(advice)")
+  }
+
+  /// The programs from Debian's packages load their libraries from the directory in `place`.
+  static func checkNotMoved(_ version: String) throws {
+    let directory = directory(of: version)
+    guard let place = LocalHost().readText(directory + "/place")?.textLines.first,
+      !Paths.isFile(place + "/packages")
+    else { return }
+    throw CommandFailure(
+      ExitStatus.unavailable,
+      "RabbitMQ \(version) was moved from \(place), and runs only there: remove \(directory), "
+        + "and run stoat rabbitmq install \(version)")
   }
 
   package static func source(of version: String) -> InstallSource {

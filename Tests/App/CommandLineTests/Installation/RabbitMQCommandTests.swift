@@ -64,6 +64,18 @@ import Testing
     #expect(leftovers == ["rabbitmq-3.13.7"])
   }
 
+  @Test func aMovedInstallationIsRefused() async throws {
+    let directory = "cache/stoat/rabbitmq-4.3.6"
+    try writeRabbitMQ(directory + "/home", version: "4.3.6")
+    try write(directory + "/packages", "rabbitmq-server 4.3.6-1\n")
+    try write(directory + "/place", scratch.file(directory) + "\n")
+    #expect(try await install("4.3.6").succeeded)
+    try write(directory + "/place", scratch.file("earlier") + "\n")
+    for result in [try await install("4.3.6"), try await stoat(["compare", "--rabbitmq", "4.3"])] {
+      #expect(result.ending == .exited(69) && result.errors.contains("was moved from"))
+    }
+  }
+
   @Test func theEmbeddedDebianScriptRunsAndItsFailureIsReported() async throws {
     try write("bin/apt-get", "#!/bin/sh\necho mirror unreachable >&2\nexit 100\n")
     let result = try await install("4.0")
