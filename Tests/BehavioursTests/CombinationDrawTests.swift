@@ -62,6 +62,17 @@ import Workloads
     #expect(digests[0] == digests[1] && digests[0] != digests[2])
   }
 
+  @Test func aLargerClusterKeepsTheRateOfEachQueue() throws {
+    func intervals(nodes: Int, fixed: Int64? = nil) throws -> [Int64] {
+      var options = try options(seed: 5, kinds: [.quorum])
+      options.cluster.nodes = nodes
+      if let fixed { options.set(WorkloadSettings.Entry("publish-interval-ns", fixed)) }
+      return options.plan().groups.map { $0.workload.settings["publish-interval-ns"] }
+    }
+    #expect(try intervals(nodes: 6) == intervals(nodes: 3).map { 2 * $0 })
+    #expect(try Set(intervals(nodes: 6, fixed: 50_000_000)) == [50_000_000])
+  }
+
   @Test func queueTypesAndTheControlShareTheirDraws() throws {
     let both = try options(seed: 5, kinds: [.mirrored, .quorum])
     let usages = [QueueKind.mirrored, .quorum].map { kind in

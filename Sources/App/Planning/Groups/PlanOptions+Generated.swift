@@ -7,6 +7,8 @@ import Workloads
 extension PlanOptions {
   /// The most queue groups that a cell of the default night has.
   private static let drawsPerCell = 12
+  /// The cluster size for which the rates of publishers are drawn.
+  private static let nodesOfDraws = 3
 
   var isGenerated: Bool { workload == GeneratedWorkload.self && !omitsDraws }
 
@@ -78,12 +80,28 @@ extension PlanOptions {
       }
       sequences[fixed] = draws
       drawn.groups[index].options.use(CombinedWorkload.self)
-      for entry in entries { drawn.groups[index].options.set(entry) }
+      for entry in entries + [publishInterval(of: entries, fixed: fixed)].compactMap(\.self) {
+        drawn.groups[index].options.set(entry)
+      }
     }
     if groups.isEmpty, let kept = groupOfScenarioClients(id: drawn.groups.count) {
       drawn.groups.append(kept)
     }
     return drawn
+  }
+
+  /// Every node has publishers, so those of a larger cluster publish less often. Each queue then
+  /// gets the rate for which its behaviours are drawn. Nil if the draw needs no change.
+  private func publishInterval(of draw: [WorkloadSettings.Entry], fixed: [WorkloadSettings.Entry])
+    -> WorkloadSettings.Entry?
+  {
+    let name = "publish-interval-ns"
+    guard cluster.nodes > Self.nodesOfDraws, !fixed.contains(where: { $0.name == name }),
+      let interval = draw.last(where: { $0.name == name })?.value
+        ?? CombinedWorkload.parameters.first(where: { $0.name == name })?.defaultValue
+    else { return nil }
+    let milliseconds = interval / 1_000_000 * Int64(cluster.nodes) / Int64(Self.nodesOfDraws)
+    return WorkloadSettings.Entry(name, milliseconds * 1_000_000)
   }
 
   /// The queues and workload of a scenario that exercises replication rules; nil for any other.
