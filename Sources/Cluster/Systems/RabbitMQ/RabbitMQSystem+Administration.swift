@@ -126,8 +126,10 @@ extension RabbitMQSystem: PolicyChanges {
         PolicyCommand(queues: [queue], erlangName: layout.erlangName(of:), removesOthers: false))
     }
     let name = (PlannedPolicy.namePrefix + queue.name).erlangBinary
+    // An earlier removal may have succeeded without an answer.
     _ = try await onAnyNode(
-      "ok = rabbit_policy:delete(<<\"/\">>, \(name), <<\"stoat\">>), <<>>",
+      "true = rabbit_policy:delete(<<\"/\">>, \(name), <<\"stoat\">>) == ok orelse "
+        + "rabbit_policy:lookup(<<\"/\">>, \(name)) == not_found, <<>>",
       asking: "the removal of the policy of \(queue.name)")
   }
 }
