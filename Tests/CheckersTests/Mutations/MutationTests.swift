@@ -58,14 +58,14 @@ import Testing
     #expect(mutated > CleanHistoryTests.histories)
     // These histories churn no queues; QueueLifecycleTests mutates simulated runs that do.
     // Nor do they poll nodes; the tests in Liveness mutate stories that do.
-    // ReplicaTraceTests mutates traces.
+    // ReplicaTraceTests mutates traces, and BehaviourRuleTests the histories of behaviours.
     #expect(
       broken
         == Set(Guarantee.allCases).subtracting([
           .clusterRecovers, .progress, .singleActive, .queueLifecycle,
           .stableOffsets, .noSkips, .routing, .stateMachineSafety, .diskReclaimed,
           .noInternalErrors,
-        ]))
+        ]).subtracting(Story.guaranteesOfBehaviours))
   }
 
   /// Requires that the checkers find what was done, name it and find nothing else; what was
