@@ -76,7 +76,7 @@ extension BugEvidence {
       return effects.only(.failures)
     }
     let faulted = effects.only(.failures + [.delayed])
-    return FaultEffects(faulted.incidents + BusyLinks.incidents(in: log))
+    return FaultEffects(faulted.incidents + busyLinks)
   }
 
   func hasReversedBatches(_ queue: QueueResult) -> Bool {
@@ -106,6 +106,16 @@ extension BugEvidence {
 
   func uncancelledConsumers(of queue: QueueResult) -> UncancelledConsumers {
     UncancelledConsumers(of: queue.description.id, in: events)
+  }
+
+  func hasForgottenPublishers(_ queue: QueueResult, isIgnored: (ClientID) -> Bool) -> Bool {
+    let stalls = queue.finding(.progress)?.witnesses ?? []
+    let skipped = queue.finding(.confirmProtocol)?.witnesses ?? []
+    let starved = stalls.filter { $0.symptom == .starvedConsumer }
+    return (starved.isEmpty || uncancelledConsumers(of: queue).explain(starved))
+      && skipped.allSatisfy(\.isUnansweredPublish)
+      && ForgottenPublishers(of: queue.description.id, in: events)
+        .explain(skipped + stalls.filter { $0.symptom != .starvedConsumer }, isIgnored: isIgnored)
   }
 
   func hasMixedAfterDelete(_ queue: QueueResult) -> Bool {

@@ -48,6 +48,7 @@ final class BugEvidence {
   }()
   /// The lines of all nodes' logs that have a time, in its order.
   lazy var log: [LogLine] = plan.nodes.flatMap(lines).sorted { $0.at < $1.at }
+  lazy var busyLinks = BusyLinks.incidents(in: log)
   /// The run's queues with a witness of every violation; empty if the history cannot be read.
   private lazy var queues: [QueueResult] = {
     let plan = plan.withAllWitnesses
@@ -268,6 +269,10 @@ final class BugEvidence {
     case .uncancelledAtDelete: return !uncancelledConsumers(of: queue).sessions.isEmpty
     case .starvedSinceDelete:
       return uncancelledConsumers(of: queue).explain(queue.finding(.progress)?.witnesses ?? [])
+    case .unconfirmedSinceDelete:
+      return hasForgottenPublishers(queue) {
+        traces?[queue.description.name]?.hasIgnoredPublish(of: $0) == true
+      }
     case .mixedAfterDelete: return hasMixedAfterDelete(queue)
     case .deleteDuringFailure: return hasDeleteDuringFailure(queue)
     case .unknownToReplica: return isUnknownToReplica(queue)

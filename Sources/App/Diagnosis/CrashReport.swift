@@ -14,6 +14,8 @@ package struct CrashReport: Hashable, Sendable {
   package let frames: [String]
   /// The exit reason, without its deeper terms.
   package let reason: String
+  /// The whole exit reason, up to its stack trace.
+  private let wholeReason: String?
   package let entry: String
   private let crash: BrokerCrash
   package let node: NodeID?
@@ -40,6 +42,7 @@ package struct CrashReport: Hashable, Sendable {
     frames = error.map(Self.brokerFrames) ?? []
     frame = frames.first ?? String(crash.process.prefix { $0 != ":" })
     reason = error.map(BrokerCrash.outline) ?? crash.reason
+    wholeReason = error?.prefixMatch(of: #/(.+?)(?:\[\{file| in function|$)/#).map { String($0.1) }
   }
 
   /// The frame without its arity, which not every report has.
@@ -73,11 +76,7 @@ package struct CrashReport: Hashable, Sendable {
     queues.contains(queue) || churned.contains(queue)
   }
 
-  /// Whether the whole exit reason, up to its stack trace, contains the text.
-  func hasInReason(_ text: String) -> Bool {
-    let error = #/(?:exception [a-z]+|with reason): (.+?)(?:\[\{file| in function|$)/#
-    return entry.firstMatch(of: error)?.output.1.contains(text) == true
-  }
+  func hasInReason(_ text: String) -> Bool { wholeReason?.contains(text) == true }
 
   package func isAt(_ site: String) -> Bool { crash.raisingFunction == site }
 

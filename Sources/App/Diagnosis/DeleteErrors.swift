@@ -38,7 +38,7 @@ struct DeleteErrors {
 
   /// Whether a violation of the confirm protocol is a publish that a delete left unanswered.
   func explain(skipped: Witness) -> Bool {
-    skipped.text.contains("never acked or nacked") && isDuringDelete(skipped.from)
+    skipped.isUnansweredPublish && isDuringDelete(skipped.from)
   }
 
   /// Whether a publisher's stall began during a delete, or a starved consumer last subscribed then.
@@ -58,4 +58,9 @@ struct DeleteErrors {
   private static func reportsGoneQueue(_ entry: BugEvidence.LogLine) -> Bool {
     goneInCrashes.contains { entry.line.contains($0) }
   }
+}
+
+extension Witness {
+  /// Of a violation of the confirm protocol.
+  var isUnansweredPublish: Bool { text.contains("never acked or nacked") }
 }

@@ -3,12 +3,11 @@ import Harness
 import Operations
 
 /// The sign of `delivery-after-close`: the moments at which the broker closed a channel because a
-/// consumer that was already cancelled had timed out.
+/// consumer had timed out.
 struct TimeoutCloses {
-  /// Only that close names no timeout.
-  private static let reason = "Timeout value used: -1 ms"
+  private static let reason = "Timeout value used: "
   /// Sessions that share the connection end with the delivery, and so at nearly the same time.
-  private static let nearness = Duration.milliseconds(100)
+  private static let nearness = Duration.milliseconds(500)
 
   private let moments: [Instant]
 

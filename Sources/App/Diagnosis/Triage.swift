@@ -18,17 +18,24 @@ package struct Triage {
   private let run: RunResult
   private let plan: TestPlan
   private let evidence: BugEvidence
+  private let datedCrashes: [(at: Instant, report: CrashReport)]
 
   package init(_ run: RunResult, plan: TestPlan, in path: String) {
     evidence = BugEvidence(run, plan: plan, in: RunDirectory(existing: path))
     self.run = run
     self.plan = plan
+    let names = plan.queues.map(\.name)
+    datedCrashes = run.timeline.brokerEvents.compactMap { record in
+      CrashReport(record.event, queues: names).map { (record.at, $0) }
+    }
   }
 
   package func apply(to findings: [TrialFinding]) -> [TrialFinding] {
     if run.identity.isOwnBroker || findings.isEmpty { return findings }
     let names = plan.queues.map(\.name)
-    let reports = run.timeline.unexplainedCrashEvents.compactMap { CrashReport($0, queues: names) }
+    let reports = run.timeline.unexplainedCrashRecords.compactMap {
+      CrashReport($0.event, queues: names)
+    }
     let described = Self.grouping(findings, by: reports).map { finding in
       var described = finding
       described.crash = finding.crash ?? crashBehind(finding)
@@ -134,13 +141,6 @@ package struct Triage {
     }.map(\.to).min() ?? .never
   }
 
-  private var datedCrashes: [(at: Instant, report: CrashReport)] {
-    let names = plan.queues.map(\.name)
-    return run.timeline.brokerEvents.compactMap { record in
-      CrashReport(record.event, queues: names).map { (record.at, $0) }
-    }
-  }
-
   /// Once a crash of its state machine has broken a queue for good, requests to it time out.
   private func hasErrorWithoutCrash(_ finding: TrialFinding) -> Bool {
     func violates(_ guarantee: Guarantee) -> Bool {
@@ -172,9 +172,8 @@ package struct Triage {
   /// The crashes at each moment. A history keeps only the first ones of a node, so moments after
   /// those are left out.
   private func crashes(at moments: [(node: NodeID, at: Instant)]) -> [[CrashReport]] {
-    let all = datedCrashes
-    return moments.compactMap { node, at in
-      let own = all.filter { $0.report.node == node }
+    moments.compactMap { node, at in
+      let own = datedCrashes.filter { $0.report.node == node }
       let near = own.filter { $0.at <= at + Self.clockSkew && at <= $0.at + Self.clockSkew }
       let isBeyondLog = own.count >= Self.manyCrashes && own.allSatisfy { $0.at < at }
       return isBeyondLog ? nil : near.map(\.report)
@@ -257,8 +256,9 @@ package struct Triage {
     case .fault(let kind): return faults.contains(kind)
     case .nodeFailure: return faults.contains { $0.interruptsNode || $0.disconnectsPeers }
     case .nodeFailureOrBusyLink:
-      return holds(.nodeFailure, for: names, crash: crash, by: onset)
-        || plan.cluster.distributionBuffer != nil && faults.contains(.slowLinks)
+      if holds(.nodeFailure, for: names, crash: crash, by: onset) { return true }
+      return plan.cluster.distributionBuffer != nil
+        && (faults.contains(.slowLinks) || evidence.busyLinks.contains { $0.from <= onset })
     case .partition: return faults.contains { $0.disconnectsPeers }
     case .secondPartition: return faults.count { $0.disconnectsPeers } > 1
     case .leaderChange:

@@ -45,7 +45,7 @@ struct ReplicaEvidence: Sendable {
 
   /// A crash may concern any queue.
   func saveStates(ofFailuresIn run: RunResult) async {
-    let hasCrashed = !run.timeline.unexplainedCrashEvents.isEmpty
+    let hasCrashed = !run.timeline.unexplainedCrashRecords.isEmpty
     func hasFailed(_ queue: QueueResult) -> Bool {
       let violated = queue.findings.filter { $0.judgement == .violated }.map(\.guarantee)
       return violated.contains { queue.concerns($0) || run.verdict != .valid && $0 != .cleanLogs }

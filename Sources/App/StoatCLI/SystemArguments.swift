@@ -59,7 +59,7 @@ struct SystemArguments: ParsableArguments {
     inversion: .prefixedNo,
     help: """
       Record what each replica of a quorum queue applies, and check that they agree; needs \
-      RabbitMQ 3.13 or later. (default: only in stoat explore)
+      RabbitMQ 3.13 or later. (default: in searches, nights and the replication suite)
       """)
   var trace: Bool?
 

@@ -1,2 +1,2 @@
 /// The version of all programs and packages. Scripts read it from `stoat --version`.
-package let stoatVersion = "0.5.0"
+package let stoatVersion = "0.6.0"

@@ -113,6 +113,21 @@ import Testing
     #expect(violation.bugs.isEmpty && (violation.cause?.lead?.contains("4.3.3") == true) == isLead)
   }
 
+  @Test func knownBugsShareOneUpgradeAndOneListOfUnfixedBugs() {
+    let violations = [
+      ["removed-limit", "missed-cancel"], ["outdated-ack"],
+      ["commit-after-reject", "missed-cancel"],
+    ].map { bugs in
+      var cause = ViolationCause(
+        of: FindingSignature(queueType: .quorum, guarantee: "a"), .knownBug)
+      cause.bugs = bugs
+      return ClaimViolation(of: [.noLoss], by: .quorum, on: "rabbitmq 3.13.7", cause: cause)
+    }
+    let remedies = ClaimViolation.remedies(of: violations)
+    #expect(remedies.count == 2 && remedies[0].contains("4.3.3"))
+    #expect(remedies.last?.contains("commit-after-reject and missed-cancel, which have") == true)
+  }
+
   @Test func everyLinkOfARunsTableLeadsToItsPage() throws {
     let result = raftRun(.outdatedAck)
     let page = RunReport(result).html

@@ -57,10 +57,22 @@ import Testing
     let advice = try #require(DoubtAdvice(open))
     #expect(
       advice.cause.contains("update_delta/2 on n3 (host mq3)")
-        && advice.cause.contains("The site is"))
+        && advice.cause.contains("It resembles"))
     #expect(RunReport(open).markdown.contains("Next step"))
     let headline = RunSummary(result(isDrained: true, [(50, crash)])).headline
     #expect(headline.hasPrefix("Mirrored queues lost none") && headline.contains("update_delta"))
+  }
+
+  @Test(arguments: [
+    ("{badkey,<<\"a\">>}, [{erlang,map_get,[a],[]}, {rabbit_channel,consumer_monitor,2,", true),
+    ("{other,<<\"a\">>}, [{rabbit_channel,consumer_monitor,2,", false),
+  ])
+  func aCrashResemblesOnlyABugWithItsReason(error: String, isKnown: Bool) throws {
+    let line = "crash-report: crasher: initial call: rabbit_channel:init/1 exception exit: {"
+    var run = result(isDrained: true, [(90, BrokerEvent(kind: .logged, detail: line + error))]).run
+    run.identity.systemVersion = "3.13.7"
+    let bugs = try #require(run.unexplainedCrashes.first).resembledBugs
+    #expect(bugs.map { $0.contains("repeated-consume-ok") } == (isKnown ? [true] : []))
   }
 
   @Test(arguments: [

@@ -58,7 +58,7 @@ extension KnownBug {
       title: "Removing a member during the upgrade to 4.x breaks a quorum queue for good",
       links: ["\(server)/issues/17504", "\(server)/issues/17199"],
       versions: "upgrades from 3.13; seen with 4.2.5",
-      since: [3, 13], fixedIn: [4], isCauseConfirmed: false,
+      since: [3, 13], fixedIn: [4, 0], isCauseConfirmed: false,
       cause: """
         The queue keeps the old version of its state machine, which crashes on the commands that \
         channels send once the feature flags are enabled. The crash matches the upstream report.
@@ -214,7 +214,7 @@ extension KnownBug {
       scenario: "stream-resend", queueType: .stream,
       title: "A stream drops confirmed messages as duplicates after a leader change",
       links: ["\(server)/pull/12236"], versions: "seen on 3.13.7; fixed in 4.0.0", since: [3, 9],
-      fixedIn: [4], isCauseConfirmed: false,
+      fixedIn: [4, 0], isCauseConfirmed: false,
       cause:
         "A channel resends under its confirm numbers, which are ahead of the stream's own "
         + "sequence if it also publishes elsewhere. The versions match the upstream fix.",
@@ -234,7 +234,7 @@ extension KnownBug {
       scenario: "stream-replica-removed", queueType: .stream,
       title: "A stream reader hangs without a cancel when its replica is deleted",
       links: ["\(server)/pull/11915"], versions: "seen on 3.13.7; fixed in 4.0.0", since: [3, 9],
-      fixedIn: [4], isCauseConfirmed: false,
+      fixedIn: [4, 0], isCauseConfirmed: false,
       cause:
         "The coordinator does not tell the reader's channel. The symptom matches the upstream fix.",
       symptoms: [.progress], conditions: [.fault(.removeMember)],

@@ -36,7 +36,8 @@ extension KnownBug {
     KnownBug(
       scenario: "waiting-under-same-tag",
       title: "A single active consumer that reuses its tag gets messages twice, late or never",
-      links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
+      links: ["\(server)/commit/ed7f6acfab"], versions: "seen on 3.13.7, 4.2.5 and 4.3.6",
+      isCauseConfirmed: false,
       cause: "A waiting consumer's reply ignores the message ids of its cancelled predecessor.",
       symptoms: [
         .flaggedRedelivery, .noResurrection, .exclusiveHold, .channelOrder, .linearizableFIFO,
@@ -47,7 +48,8 @@ extension KnownBug {
     KnownBug(
       scenario: "waiting-under-same-tag",
       title: "A single active consumer stays active after its cancel if it has reused its tag",
-      links: [], versions: "seen on 3.13.7 and 4.3.6", isCauseConfirmed: false,
+      links: ["\(server)/commit/ed7f6acfab"], versions: "seen on 3.13.7 and 4.3.6",
+      isCauseConfirmed: false,
       cause: "The cancel finds its cancelled predecessor, and leaves the waiting consumer.",
       symptoms: [.progress, .eventualDrain, .noOrphans],
       conditions: [.singleActiveConsumer, .resubscriptions], signs: [.state(.unknownConsumer)]),
@@ -102,24 +104,18 @@ extension KnownBug {
       symptoms: [.progress, .queueLimits, .noInternalErrors],
       conditions: [.redeclares, .nodeWithoutReplica, .stall([.noConfirms])],
       signs: [.state(.staleMembers)]),
-    KnownBug(
-      scenario: "removed-limit",
-      title: "A full quorum queue goes on rejecting publishes after its length limit is removed",
-      links: ["\(server)/commit/05f0e03c38"], versions: "seen on 3.13.7; fixed in 4.0.0",
-      fixedIn: [4], isCauseConfirmed: false,
-      cause: "A queue without a limit never tells blocked publishers that it has room.",
-      symptoms: [.queueLimits, .progress], signs: [.blockedSinceRemoval]),
+    removedLimit([.queueLimits, .progress]), removedLimit([.queueLimits]),
     KnownBug(
       scenario: "forgotten-consumer",
       title: "A consumer is neither cancelled nor served after its queue is declared again at once",
-      links: [], versions: "seen on 3.13.7", fixedIn: [4], isCauseConfirmed: false,
+      links: [], versions: "seen on 3.13.7", fixedIn: [4, 0], isCauseConfirmed: false,
       cause: "The channel subscribes to the new queue, and then removes its state for that name.",
       symptoms: [.progress, .eventualDrain, .noOrphans], conditions: [.redeclares],
       signs: [.state(.forgottenConsumer)]),
     KnownBug(
       scenario: "forgotten-consumer",
       title: "The first deliveries of a queue that is declared again at once stay unacked",
-      links: [], versions: "seen on 3.13.7", fixedIn: [4], isCauseConfirmed: false,
+      links: [], versions: "seen on 3.13.7", fixedIn: [4, 0], isCauseConfirmed: false,
       cause: "The channel ignores the new queue's deliveries until its client subscribes again.",
       symptoms: [.progress, .eventualDrain, .noOrphans],
       conditions: [.redeclares, .resubscriptions],
@@ -148,7 +144,7 @@ extension KnownBug {
     KnownBug(
       scenario: "requeue-at-follower",
       title: "A former leader crashes on a requeue if its quorum queue has a delivery limit",
-      links: ["\(server)/pull/10637"], versions: "seen on 3.13.7; fixed in 4.0.0", fixedIn: [4],
+      links: ["\(server)/pull/10637"], versions: "seen on 3.13.7; fixed in 4.0.0", fixedIn: [4, 0],
       isCauseConfirmed: false, cause: "Only a leader has a clause for such a requeue.",
       symptoms: [.cleanLogs], crashSite: "handle_aux",
       conditions: [.crashReason("{{return,")]),
@@ -175,13 +171,21 @@ extension KnownBug {
       cause: "Only the queue's leader tells channels of its end, and a forced delete bypasses it.",
       symptoms: [.progress], conditions: [.redeclares, .nodeFailure],
       signs: [.starvedSinceDelete, .deleteDuringFailure]),
+    KnownBug(
+      scenario: "missed-cancel",
+      title: "A publisher gets no confirms if its channel has missed the delete of a quorum queue",
+      links: [], versions: "seen on 4.3.6", isCauseConfirmed: false,
+      cause: "The channel keeps its sequence numbers, and the new queue waits for the first one.",
+      symptoms: [.progress, .confirmProtocol],
+      conditions: [.redeclares, .nodeFailure, .stall([.noConfirms, .starvedConsumer])],
+      signs: [.unconfirmedSinceDelete, .deleteDuringFailure]),
     mixedAfterDelete(.plain), mixedAfterDelete(.mirrored),
     restartDropsHead(.plain), restartDropsHead(.mirrored),
     cancelLeavesBacklog(.plain), cancelLeavesBacklog(.mirrored),
     KnownBug(
       scenario: "cancel-leaves-backlog", queueType: .mirrored,
       title: "A mirror crashes after the single active consumer of its queue has cancelled",
-      links: [], versions: "seen on 3.13.7", fixedIn: [4], isCauseConfirmed: false,
+      links: [], versions: "seen on 3.13.7", fixedIn: [4, 0], isCauseConfirmed: false,
       cause: "The master delivers a new message directly, although the queue is not empty.",
       symptoms: [.cleanLogs], crashSite: "rabbit_mirror_queue_slave:process_instruction",
       conditions: [.singleActiveConsumer, .crashReason("{badmatch,false}")],
@@ -222,16 +226,16 @@ extension KnownBug {
       symptoms: [.progress], conditions: [.redeclares], signs: [.stalledSinceDelete]),
     KnownBug(
       scenario: "delivery-after-close",
-      title: "A delivery follows the close of a channel whose cancelled consumer timed out",
-      links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: false,
-      cause: "The closing channel still passes on the released message.",
+      title: "A delivery follows the close of a channel whose consumer timed out",
+      links: [], versions: "seen on 3.13.7 and 4.3.6", isCauseConfirmed: false,
+      cause: "A channel that is closing still passes on the deliveries of its queues.",
       symptoms: [.deliveryProtocol], signs: [.deliveryAfterClose]),
     duringDelete("publishes to", at: "rabbit_channel:deliver_to_queues", "{shutdown,delete}"),
     duringDelete("consumes from", at: "rabbit_quorum_queue:consume", "{badmatch,{error,"),
     KnownBug(
       scenario: "stale-ack-tags", queueType: .mirrored,
       title: "A multiple ack across a failover leaves messages unacked, and starves its consumer",
-      links: [], versions: "seen on 3.13.7", fixedIn: [4], isCauseConfirmed: true,
+      links: [], versions: "seen on 3.13.7", fixedIn: [4, 0], isCauseConfirmed: true,
       cause: "The new master stops returning credit at the first tag of the old one.",
       symptoms: [.eventualDrain, .progress, .noOrphans, .replicasAgree],
       conditions: [.behaviours, .leaderChange], signs: [.mixedSettlements]),
@@ -259,141 +263,4 @@ extension KnownBug {
       symptoms: [.cleanLogs], crashSite: "ra_range:extend",
       conditions: [.crashReason("{cannot_extend,")]),
   ]
-
-  /// A settlement that reaches the wrong message can repeat or lose it.
-  private static let wrongSettlements: [KnownBug] = {
-    let repeats: [Guarantee] = [
-      .noResurrection, .exclusiveHold, .prefetch, .deadLetters, .deadLetterOrder, .linearizableFIFO,
-      .linearizableBag,
-    ]
-    return [("repeat", repeats), ("lose", [.atLeastOnce])].flatMap { effect, symptoms in
-      let resent = KnownBug(
-        scenario: "resent-settlement",
-        title: "A settlement that a channel sends again to a new leader can \(effect) a message",
-        links: [], versions: "seen on 4.2.5 and 4.3.6", since: [4], isCauseConfirmed: false,
-        cause: "A new consumer with the same tag numbers its deliveries from 0 again.",
-        symptoms: symptoms, conditions: [.resubscriptions], signs: [.resubscribedDuringFailure])
-      let released = KnownBug(
-        scenario: "resent-settlement",
-        title: "Settling a delivery from before a partition and a cancel can \(effect) a message",
-        links: [], versions: "seen on 3.13.7 and 4.2.5", isCauseConfirmed: false,
-        cause: "A new consumer with the same tag numbers its deliveries from 0 again.",
-        symptoms: symptoms, conditions: [.nodeFailure, .resubscriptions],
-        signs: [.settledAfterRelease])
-      return [resent, released]
-        + [QueueKind.quorum, .mirrored, .plain].map { type in
-          KnownBug(
-            scenario: "settle-after-redeclare", queueType: type,
-            title: "Settling a delivery of a deleted queue can \(effect) a message of the new one",
-            links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
-            cause: "The channel sends the old delivery's number to the queue that has the name.",
-            symptoms: symptoms, conditions: [.redeclares], signs: [.staleSettlements])
-        }
-    }
-  }()
-
-  /// 4.3 moved the code to a function of its own.
-  private static let cancelsDuringDelete = ["handle_method", "cancel_consumer"].flatMap {
-    function in
-    ["noproc", "shutdown", "{shutdown,delete}"].map { error in
-      KnownBug(
-        scenario: "use-during-delete",
-        title: "A channel crashes if it cancels a consumer of a quorum queue that is being deleted",
-        links: [], versions: "seen on 4.2.5 and 4.3.6", isCauseConfirmed: false,
-        cause: "The channel does not expect the error of a member that has stopped.",
-        symptoms: [.cleanLogs], crashSite: "rabbit_channel:" + function,
-        conditions: [.crashReason("{case_clause,{error,\(error)}}")], signs: [.errorsDuringDelete])
-    }
-  }
-
-  private static let requestsWhileDown: [KnownBug] = {
-    // How a Ra command fails without a leader.
-    let errors = ["{error,nodedown}", "{error,noproc}", "{error,shutdown}", "{timeout,"]
-    let unmatched = errors.map { "{case_clause," + $0 }
-    let cancel = "cancels a consumer of"
-    return whileDown(cancel, at: "rabbit_channel:handle_method", unmatched)
-      + whileDown(cancel, at: "rabbit_channel:cancel_consumer", unmatched)
-      + whileDown("purges", at: "rabbit_channel:'-handle_method/6", unmatched)
-      + whileDown(
-        "consumes from", at: "rabbit_quorum_queue:consume", errors.map { "{badmatch," + $0 },
-        fixedIn: [4, 1])
-      + whileDown(
-        "consumes from", at: "rabbit_channel:basic_consume",
-        ["{case_clause,{nodedown,", "{case_clause,{noproc,"], fixedIn: [4, 1])
-  }()
-
-  private static func whileDown(
-    _ request: String, at site: String, _ reasons: [String], fixedIn: BrokerRelease? = nil
-  ) -> [KnownBug] {
-    reasons.map { reason in
-      KnownBug(
-        scenario: "cancel-while-down",
-        title: "A channel crashes if it \(request) a quorum queue that is unavailable",
-        links: [], versions: fixedIn == nil ? "seen on 3.13.7, 4.2.5 and 4.3.6" : "seen on 3.13.7",
-        fixedIn: fixedIn, isCauseConfirmed: false,
-        cause: "The channel has no clause for a request that fails.", symptoms: [.cleanLogs],
-        crashSite: site, conditions: [.queueRestart, .crashReason(reason)])
-    }
-  }
-
-  /// Without `progress`, it leaves the queue's stalls to another bug.
-  private static func missedStatus(_ symptoms: [Guarantee]) -> KnownBug {
-    KnownBug(
-      scenario: "lost-queue-status",
-      title: "A channel that misses a quorum queue's status ignores its limit, or gets only nacks",
-      links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
-      cause: "The queue says once that it is full or has room, in a message that can be lost.",
-      symptoms: symptoms, conditions: [.nodeFailureOrBusyLink], signs: [.missedStatus])
-  }
-
-  private static func mixedAfterDelete(_ type: QueueKind) -> KnownBug {
-    KnownBug(
-      scenario: "settle-after-redeclare", queueType: type,
-      title: "A multiple ack across a delete leaves messages unacked, and starves its consumer",
-      links: [], versions: "seen on 3.13.7", isCauseConfirmed: false,
-      cause: "The new queue stops returning credit at the first tag of the old one.",
-      symptoms: [.progress, .eventualDrain, .noOrphans], conditions: [.redeclares],
-      signs: [.mixedAfterDelete])
-  }
-
-  private static func restartDropsHead(_ type: QueueKind) -> KnownBug {
-    KnownBug(
-      scenario: "restart-drops-head", queueType: type,
-      title: "A classic queue with reject-publish drops messages at a restart or a failover",
-      links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
-      cause: "A new queue process enforces its limit before it reads its overflow setting.",
-      symptoms: [.atLeastOnce, .queueLimits], conditions: [.queueRestart], signs: [.overfullRestart]
-    )
-  }
-
-  private static func cancelLeavesBacklog(_ type: QueueKind) -> KnownBug {
-    KnownBug(
-      scenario: "cancel-leaves-backlog", queueType: type,
-      title: "After a single active consumer cancels, new messages overtake those that wait",
-      links: ["\(server)/commit/8cb313d5a1"], versions: "seen on 3.13.7; fixed in 4.0.0",
-      fixedIn: [4], isCauseConfirmed: false,
-      cause: "A classic queue activates the next consumer, but does not deliver to it.",
-      symptoms: [.channelOrder, .linearizableFIFO, .flaggedRedelivery],
-      conditions: [.singleActiveConsumer], signs: [.skippedBacklog])
-  }
-
-  private static func deliveryAfterCancel(_ type: QueueKind) -> KnownBug {
-    KnownBug(
-      scenario: "delivery-after-cancel", queueType: type,
-      title: "A delivery follows basic.cancel-ok if a classic queue's node fails during the cancel",
-      links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
-      cause: "The channel answers the cancel itself, before the deliveries that wait for it.",
-      symptoms: [.deliveryProtocol], conditions: [.nodeFailure], signs: [.cancelDuringFailure])
-  }
-
-  private static func duringDelete(_ request: String, at site: String, _ reason: String) -> KnownBug
-  {
-    KnownBug(
-      scenario: "use-during-delete",
-      title: "A channel crashes if it \(request) a quorum queue that is being deleted",
-      links: [], versions: "seen on 3.13.7", fixedIn: [4, 1], isCauseConfirmed: false,
-      cause: "The channel does not expect the error of a member that has stopped.",
-      symptoms: [.cleanLogs], crashSite: site, conditions: [.crashReason(reason)],
-      signs: [.errorsDuringDelete])
-  }
 }

@@ -104,7 +104,8 @@ extension KnownBug {
     KnownBug(
       scenario: "preempted-consumer",
       title: "A single active consumer that dies while it is preempted is activated again",
-      links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: true,
+      links: ["\(server)/commit/3d861d9925"], versions: "seen on 4.3.6", since: [4, 3],
+      isCauseConfirmed: true,
       cause: "The return of its last message moves it to the waiting consumers, where it stays.",
       symptoms: [.noOrphans, .eventualDrain, .progress],
       conditions: [.singleActiveConsumer, .noCrash], signs: [.state(.quiescingConsumer)]),

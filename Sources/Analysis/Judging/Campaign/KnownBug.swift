@@ -9,7 +9,7 @@ package struct KnownBug: Hashable, Sendable {
     case fault(FaultKind)
     /// A node was stopped, paused or partitioned.
     case nodeFailure
-    /// That, or links with a small buffer were slowed, so that Ra can have dropped what it sent.
+    /// That, or links with a small buffer were slowed or full, so that Ra can have dropped sends.
     case nodeFailureOrBusyLink
     case partition, secondPartition, leaderChange, singleActiveConsumer, queueDeletion
     /// With Mnesia; Khepri ignores the setting.
@@ -143,7 +143,7 @@ package struct KnownBug: Hashable, Sendable {
     case blockedSinceRemoval
     /// Each delivery to an unknown consumer directly followed a cancel that a failure had delayed.
     case cancelDuringFailure
-    /// Each one directly followed a channel's close for the timeout of a cancelled consumer.
+    /// Each one directly followed a channel's close for a consumer timeout.
     case deliveryAfterClose
     /// Each protocol error is a second answer to a consume or a cancel that met a stopping member.
     case retriedConsumes
@@ -167,6 +167,8 @@ package struct KnownBug: Hashable, Sendable {
     case uncancelledAtDelete
     /// It cancelled none of the starved consumers.
     case starvedSinceDelete
+    /// Likewise, and the new queue has ignored all publishes of each stalled publisher.
+    case unconfirmedSinceDelete
     /// A delete of the queue met a failure.
     case deleteDuringFailure
     /// One settlement of each starved consumer covered deliveries from before and after a delete.
@@ -248,12 +250,12 @@ package struct KnownBug: Hashable, Sendable {
     let fix = fixedIn.map { "fixed in \($0)" }
     let path = links.last?.split(separator: "/").suffix(3).map(String.init) ?? []
     guard path.count == 3 else {
-      return "the unreported bug of \(scenario), \(fix ?? "no fix known")"
+      return "the unreported bug of \(scenario), \(fix ?? "no fixed release")"
     }
     let prefix = path[1] == "commit" ? "commit " : path[0] == "ra" ? "ra#" : "#"
     // These bugs are avoided by later defaults or upgrade paths rather than fixed.
     let isAvoided = conditions.contains(.pauseMinority) || conditions.contains(.fault(.upgrade))
-    return "\(prefix)\(path[2]), \(isAvoided ? versions : fix ?? "no fix known") (\(scenario))"
+    return "\(prefix)\(path[2]), \(isAvoided ? versions : fix ?? "no fixed release") (\(scenario))"
   }
 
   /// Whether a RabbitMQ version, such as `3.13.7` or `4.1.0-rc.1`, has the bug.

@@ -39,6 +39,14 @@ package struct DoubtAdvice: Hashable, Sendable {
   private static func advice(about doubt: RunDoubt, in run: RunResult) -> DoubtAdvice {
     var direct = directAdvice(about: doubt, in: run)
     if case .incomplete = doubt, run.warnings.contains(where: \.spoilsRun) { return direct }
+    if case .undecided(let kind, let guarantee, _) = doubt,
+      run.queues(of: kind).allSatisfy({
+        $0.finding(guarantee)?.judgement == .held
+          || $0.lacksEvidence(for: guarantee) && $0.hasOnlyPossibleDrops
+      })
+    {
+      return direct
+    }
     let causes = [
       unplannedFailure(in: run), crash(behind: doubt, in: run), violation(behind: doubt, in: run),
     ]

@@ -8,20 +8,20 @@ package struct UnexplainedCrash: Hashable, Sendable {
   package let kind: QueueKind?
   /// Such as `a process of mirrored queues crashed on n2 in gm:flush/1`.
   package let clause: String
-  /// The reference of a known bug with the same site.
-  package let resembledBug: String?
+  /// The references of the known bugs that crash in the same way.
+  package let resembledBugs: [String]
 
   package var sentence: String {
     Readable.sentence(clause) + ", which no fault explains."
-      + (resembledBug.map { " The site is that of \($0)." } ?? "")
+      + (resembledBugs.isEmpty ? "" : " It resembles \(resembledBugs.joined(separator: "; or ")).")
   }
 }
 
 extension RunResult {
   /// One for each site at which a channel or a process of a queue crashed.
   package var unexplainedCrashes: [UnexplainedCrash] {
-    let crashes = timeline.unexplainedCrashEvents.compactMap { event in
-      BrokerCrash(event).map { (crash: $0, node: event.node) }
+    let crashes = timeline.unexplainedCrashRecords.compactMap { record in
+      record.crash.map { (crash: $0, node: record.event.node, report: record.event.detail) }
     }
     return crashes.grouped(by: \.crash.raisingFunction).compactMap { same in
       let crash = same[0].crash
@@ -31,27 +31,47 @@ extension RunResult {
       }
       let owner = types.map(\.displayName).joined(separator: " or ")
       let subject = types.isEmpty ? "a broker process" : "a process of \(owner) queues"
-      let nodes = same.compactMap(\.node).uniqued().map(place)
+      let nodes = same.compactMap(\.node).uniqued().sorted().map(place)
+      let bugs = KnownBug.labelled.filter { bug in
+        !identity.isOwnBroker && bug.affects(identity.systemVersion)
+          && same.contains { bug.fits(crashIn: site, report: $0.report) }
+      }
       let clause =
         "\(subject) crashed in \(site)" + (nodes.isEmpty ? "" : " on \(Readable.list(nodes))")
       return UnexplainedCrash(
         kind: types.count == 1 ? types[0] : nil, clause: Readable.printable(clause),
-        resembledBug: bug(crashingAt: site)?.reference)
+        resembledBugs: bugs.grouped(by: \.scenario).map { $0[0].reference })
     }
   }
 
   /// Whether the faults explain all that the logs matched: their crashes, and Mnesia's notices of
   /// a partition.
   package var logsOnlyNotices: Bool {
-    let lines = timeline.brokerEvents.map(\.event).filter { $0.kind == .logged }
+    let others = timeline.brokerEvents.filter { $0.event.kind == .logged && $0.crash == nil }
     let notices = ["inconsistent-database: ", "partition: "]
-    return !faultSpans.isEmpty && unplannedFailure == nil && timeline.unexplainedCrashEvents.isEmpty
-      && lines.allSatisfy { BrokerCrash($0) != nil || notices.contains(where: $0.detail.hasPrefix) }
+    return !faultSpans.isEmpty && unplannedFailure == nil
+      && timeline.unexplainedCrashRecords.isEmpty
+      && others.allSatisfy { notices.contains(where: $0.event.detail.hasPrefix) }
   }
 
   /// A node, with its host if that is another machine: `n2 (host mq2)`.
   func place(of node: NodeID) -> String {
     let host = setting(EnvironmentSetting.hostOfNode + node.description)?.prefix { $0 != "," }
     return node.description + (host.map { " (host \($0))" } ?? "")
+  }
+}
+
+extension KnownBug {
+  /// Several bugs crash in one function, and a library function hides the broker's. A bug with a
+  /// known reason therefore needs that reason, and may be anywhere on the stack.
+  fileprivate func fits(crashIn function: String, report: String) -> Bool {
+    guard let crashSite else { return false }
+    let reasons = conditions.compactMap { condition -> String? in
+      if case .crashReason(let text) = condition { text.filter { !$0.isWhitespace } } else { nil }
+    }
+    if reasons.isEmpty { return function.contains(crashSite) }
+    let text = report.filter { !$0.isWhitespace }
+    return [crashSite, crashSite.replacing(":", with: ",")].contains { text.contains($0) }
+      && reasons.allSatisfy { text.contains($0) }
   }
 }

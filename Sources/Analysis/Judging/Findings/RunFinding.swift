@@ -1,5 +1,5 @@
 package import Harness
-package import Operations
+import Operations
 
 /// A failure of one run, as commands and nights classify it.
 package struct RunFinding: Hashable, Sendable {
@@ -91,9 +91,9 @@ private struct QueueCrashes {
 
   init(_ run: RunResult) {
     let names = run.queues.map(\.description.name)
-    for event in run.timeline.unexplainedCrashEvents {
-      guard let crash = BrokerCrash(event) else { continue }
-      let words = event.detail.split { !$0.isLetter && !$0.isNumber && !".-".contains($0) }
+    for record in run.timeline.unexplainedCrashRecords {
+      guard let crash = record.crash else { continue }
+      let words = record.event.detail.split { !$0.isLetter && !$0.isNumber && !".-".contains($0) }
       crashes.append((crash: crash, queues: names.filter { words.contains($0[...]) }))
     }
   }
@@ -111,15 +111,15 @@ private struct QueueCrashes {
 
 extension RunTimeline {
   /// The log entries of the crashes that the faults do not explain.
-  package var unexplainedCrashEvents: [BrokerEvent] {
+  package var unexplainedCrashRecords: [BrokerRecord] {
     let faults = faults.map(\.event).filter { $0.stage == .began }
     let hasDamagedDisk = faults.contains { FaultKind(rawValue: $0.name)?.damagesDisk == true }
     let isDisturbed = !faults.isEmpty || hasOwnTrouble
     return brokerEvents.filter { record in
-      guard let crash = BrokerCrash(record.event) else { return false }
+      guard let crash = record.crash else { return false }
       if let effects { return !crash.isExplained(record, by: effects) }
       return !isDisturbed
         || !crash.isExplainedByFaults(report: record.event.detail, hasDamagedDisk: hasDamagedDisk)
-    }.map(\.event)
+    }
   }
 }

@@ -63,7 +63,7 @@ extension ApplicationResult {
 extension RunTimeline {
   /// An outline of each distinct crash, either of queues and channels or of all other processes.
   package func unexplainedCrashes(ofQueuesAndChannels: Bool) -> [String] {
-    unexplainedCrashEvents.compactMap(BrokerCrash.init)
+    unexplainedCrashRecords.compactMap(\.crash)
       .filter { ($0.signature != nil || $0.site(in: .mirrored) != nil) == ofQueuesAndChannels }
       .map(\.outlined.text).uniqued()
   }

@@ -86,10 +86,13 @@ extension RunResult {
   }
 
   /// Whether a generated queue, or another of its type and group, has failed. What it leaves
-  /// undecided then follows from that failure, and casts no doubt on the other groups.
+  /// undecided then follows from that failure, and casts no doubt on the other groups. The same
+  /// holds for a scenario's own queue beside generated ones, if it has failed to drain.
   func isInFailedGroup(_ queue: QueueResult) -> Bool {
-    queues.isGenerated(queue)
-      && queues.contains { $0.verdict == .invalid && $0.sharesClients(with: queue) }
+    guard queues.isGenerated(queue) else {
+      return hasBehaviours && queue.decides(.eventualDrain) && queue.violates(.eventualDrain)
+    }
+    return queues.contains { $0.verdict == .invalid && $0.sharesClients(with: queue) }
   }
 
   /// With their dead-letter queues.
@@ -106,10 +109,19 @@ extension RunResult {
   func isUndecidedByBehaviours(_ guarantee: Guarantee, _ found: Judgement, of queue: QueueResult)
     -> Bool
   {
-    guard queues.isGenerated(queue), unknownGeneratedQueues.count * 4 <= generatedQueues.count
-    else { return false }
+    let avoidable = unknownGeneratedQueues.count { !lacksTracesOfDrops($0) }
+    guard queues.isGenerated(queue), avoidable * 4 <= generatedQueues.count else { return false }
     if case .notExercised = found { return true }
     return queue.lacksEvidence(for: guarantee) && queue.hasOnlyPossibleDrops
+  }
+
+  /// Only quorum queues have traces. A failure therefore leaves the drops of other types without
+  /// evidence in any run, which is tolerable while another queue of the type was decided.
+  private func lacksTracesOfDrops(_ queue: QueueResult) -> Bool {
+    queue.kind != .quorum && queue.lacksEvidence(for: .atLeastOnce) && queue.hasOnlyPossibleDrops
+      && generatedQueues.contains {
+        $0.kind == queue.kind && $0.finding(.atLeastOnce)?.judgement == .held
+      }
   }
 }
 

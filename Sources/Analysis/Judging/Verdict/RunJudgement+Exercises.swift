@@ -27,9 +27,7 @@ extension RunJudgement {
   /// that aims at their rules therefore fails on a crash of theirs that no fault explains.
   mutating func claimIntactMirrors(for aims: [ReplicationRule]) {
     guard aims.contains(where: { $0.queueType == .mirrored }), hostFailure == nil,
-      timeline.unexplainedCrashEvents.contains(where: {
-        BrokerCrash($0)?.site(in: .mirrored) != nil
-      })
+      timeline.unexplainedCrashRecords.contains(where: { $0.crash?.site(in: .mirrored) != nil })
     else { return }
     for index in queues.indices
     where queues[index].kind == .mirrored && !queues[index].concerns(.cleanLogs) {

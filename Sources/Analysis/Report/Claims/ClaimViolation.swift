@@ -68,7 +68,7 @@ package struct ClaimViolation: Hashable, Sendable {
   /// Whether it, or its cause, can lose confirmed messages.
   package var risksLoss: Bool { claims[0].risksLoss || !losingBugs.isEmpty }
 
-  private var losingBugs: [KnownBug] { bugs.filter { $0.symptoms.contains(.atLeastOnce) } }
+  var losingBugs: [KnownBug] { bugs.filter { $0.symptoms.contains(.atLeastOnce) } }
 
   /// The first release in which all of its bugs that have a fix are fixed.
   package var fixedVersion: String? {
@@ -115,7 +115,8 @@ extension ClaimViolation {
   }
 
   private func line(about bug: KnownBug) -> RichText {
-    let fix = bug.fix(after: column.broker.version).map { "Fixed in \($0)" } ?? "No fix is known"
+    let fix =
+      bug.fix(after: column.broker.version).map { "Fixed in \($0)" } ?? "No release has a fix"
     let upstream = bug.links.last.map { address -> RichText in
       let name = address.split(separator: "/").suffix(3).joined(separator: "/")
       return " (" + .link(name, to: address) + ")"
@@ -132,16 +133,35 @@ extension ClaimViolation {
         ? "protect a majority of the nodes against a common power loss"
         : "replace \(column.typeName) queues with quorum queues"
     case .knownBug? where !bugs.isEmpty:
-      let unfixed = bugs.filter { $0.fix(after: column.broker.version) == nil }.map(\.scenario)
-      let steps = [
-        fixedVersion.map { "upgrade to RabbitMQ \($0) or later" + mirroringNote(for: $0) },
-        unfixed.isEmpty
-          ? nil : "read what triggers \(Readable.list(unfixed)), which has no fix yet",
-      ]
-      return steps.compactMap(\.self).joined(separator: ", and ")
+      return Self.remedies(ofBugsIn: [self]).joined(separator: ", and ")
     default:
       return "find the cause of the failure in \(sightings.first?.scenario ?? "the run")"
     }
+  }
+
+  /// The remedies of several violations, with one upgrade for all known bugs of a version.
+  package static func remedies(of violations: [ClaimViolation]) -> [String] {
+    let known = violations.filter { $0.cause?.kind == .knownBug && !$0.bugs.isEmpty }
+    let shared = remedies(ofBugsIn: known)
+    return violations.flatMap { known.contains($0) ? shared : [$0.remedy] }.uniqued()
+  }
+
+  private static func remedies(ofBugsIn violations: [ClaimViolation]) -> [String] {
+    let upgrades = violations.grouped(by: \.column.broker.version).compactMap { same in
+      same.compactMap(\.fixedVersion)
+        .max { BrokerRelease(numbersIn: $0) < BrokerRelease(numbersIn: $1) }
+        .map { "upgrade to RabbitMQ \($0) or later" + same[0].mirroringNote(for: $0) }
+    }
+    func unfixed(_ bugs: (ClaimViolation) -> [KnownBug]) -> [String] {
+      violations.flatMap { violation in
+        bugs(violation).filter { $0.fix(after: violation.column.broker.version) == nil }
+      }.map(\.scenario)
+    }
+    var names = (unfixed(\.losingBugs) + unfixed(\.bugs)).uniqued()
+    guard !names.isEmpty else { return upgrades }
+    let verb = names.count == 1 ? "has" : "have"
+    if names.count > 3 { names = names.prefix(2) + ["\(names.count - 2) more bugs"] }
+    return upgrades + ["read what triggers \(Readable.list(names)), which \(verb) no fix yet"]
   }
 
   private func mirroringNote(for version: String) -> String {
@@ -157,7 +177,7 @@ extension ClaimViolation {
     case .knownBug? where !bugs.isEmpty:
       let shown = (losingBugs.isEmpty ? bugs : losingBugs).map { bug in
         bug.scenario + ", "
-          + (bug.fix(after: column.broker.version).map { "fixed in \($0)" } ?? "no fix known")
+          + (bug.fix(after: column.broker.version).map { "fixed in \($0)" } ?? "no fixed release")
       }
       return "known bug " + shown.joined(separator: "; ")
     case .knownBug?: return "a known bug"

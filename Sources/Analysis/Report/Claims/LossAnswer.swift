@@ -69,21 +69,23 @@ extension ClaimTable {
     func answer(_ kind: LossAnswer.Kind, _ sentences: [String?]) -> LossAnswer {
       LossAnswer(
         column: column, kind: kind, evidence: sentences.compactMap(\.self).joined(separator: " "),
-        remedies: own.map(\.remedy).uniqued())
+        remedies: ClaimViolation.remedies(of: own))
     }
     let losses = risks.filter { $0.night == nil && $0.claims[0].isAboutLoss }
     if !lossy.isEmpty || !losses.isEmpty || cell?.count(.notPromised) ?? 0 > 0 {
       let lost = lossy.reduce(0) { $0 &+ ($1.figures.lost ?? 0) }
       let confirmed = lossy.reduce(0) { $0 &+ $1.figures.confirmed }
-      let places = Readable.list(Array(lossy.map(\.run.scenario).uniqued().prefix(3)))
+      let places = Self.list(ofCells: lossy.map(\.run.scenario).uniqued())
       let amount =
         lossy.isEmpty
         ? Readable.sentence(losses.first?.details.first ?? cell?.detail ?? "")
         : "\(Readable.count(lost)) of \(Readable.count(confirmed)) in \(places) (\(lossy.count) of "
           + "\(Readable.counted(runs.count, "run")))"
       let causes = losses.map(\.briefCause).uniqued().joined(separator: "; ")
+      let titles = losses.flatMap(\.losingBugs).map { $0.title + "." }.uniqued().prefix(2)
       return answer(
-        .lost, [amount + (causes.isEmpty ? "." : ": \(causes)."), losses.first?.cause?.lead])
+        .lost,
+        [amount + (causes.isEmpty ? "." : ": \(causes).")] + titles + [losses.first?.cause?.lead])
     }
     let tested = runs.filter { run in
       run.results.contains { $0.kind == column.kind && $0.claim == .noLoss && $0.status == .held }
@@ -105,6 +107,12 @@ extension ClaimTable {
       return answer(.unknown, ["No run could tell" + (reason.map { ": " + $0 } ?? "") + "."])
     }
     return answer(.noneFound, ["None of \(clean).", Self.limit(of: column)])
+  }
+
+  /// A cell's label has commas, so a list of several gives only their first settings.
+  private static func list(ofCells labels: [String]) -> String {
+    guard labels.count > 1 else { return labels.first ?? "" }
+    return Readable.list(Array(labels.map { String($0.prefix { $0 != "," }) }.uniqued().prefix(3)))
   }
 
   /// Such as `4,000 in 2 runs with 3 faults (kill, isolate)`.

@@ -155,11 +155,14 @@ package struct BrokerRecord: Hashable, Sendable {
   /// When it was learnt; of a line of a log, when it was written, if that is known.
   package var at: Instant
   /// What was learnt.
-  package var event: BrokerEvent
+  package var event: BrokerEvent { didSet { crash = BrokerCrash(event) } }
+  /// Nil unless it is a crash in a log. Parsing one is slow, so it is stored.
+  package private(set) var crash: BrokerCrash?
 
   /// A broker event's record.
   package init(at: Instant, _ event: BrokerEvent) {
     self.at = at
     self.event = event
+    crash = BrokerCrash(event)
   }
 }

@@ -28,6 +28,10 @@ struct FindingCard {
     content.append(DashboardPage.paragraph(advice.instruction, style: "step"))
     let lines = advice.commands.map { advice.step == .accept ? "- " + $0 : $0 }
     if !lines.isEmpty { content.append([Block.code(lines)].markup()) }
+    if let (instruction, entries) = advice.interimAcceptance {
+      content.append(DashboardPage.paragraph(instruction, style: "step"))
+      content.append([Block.code(entries.map { "- " + $0 })].markup())
+    }
     content.append(.tag("details", [:], joining: details + evidence))
     let words = group.findings.flatMap { [$0.id, $0.title, $0.detail, $0.sentence] }
     var terms = FilterTerms(

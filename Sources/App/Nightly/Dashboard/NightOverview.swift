@@ -10,6 +10,8 @@ struct NightOverview {
 
   /// With more findings than this, they follow the table of claims and the filter.
   private static let maxUnfilteredCards = 5
+  /// More would push the table of claims off the first screens.
+  private static let maxOpeningCrashes = 2
 
   let summary: NightSummary
   let claims: ClaimTable
@@ -21,14 +23,20 @@ struct NightOverview {
     let filter = DashboardPage.filter(statuses: Self.statuses)
     if isRunning { return header(link: link) + findings + filter }
     let comparison = summary.comparison
-    let gaps = (hasTasks ? summary.gaps : []) + summary.otherCrashes.prefix(10)
+    let crashes = summary.otherCrashes
+    let hasManyCrashes = crashes.count > Self.maxOpeningCrashes
+    let pointer = "Broker processes also crashed; see \"Broker crashes\" below."
+    let gaps = (hasTasks ? summary.gaps : []) + (hasManyCrashes ? [pointer] : crashes)
     let answers =
       claims.answerBlocks + [.note(.text(comparison.scope ?? ""))]
       + gaps.map { .paragraph(.text($0).toned(.doubtful)) }
     let table = Block.section("Claims", id: "claims", claims.blocks + comparison.coverageBlocks)
     let setbacks = summary.setbacks.map { Block.note(.text($0)) }
+    let listed: [Block] =
+      hasManyCrashes ? [.section("Broker crashes", [.list(texts: crashes)])] : []
     let rest =
-      (claims.comparison.sections + comparison.behaviourSections + setbacks).markup() + counts
+      (listed + claims.comparison.sections + comparison.behaviourSections + setbacks).markup()
+      + counts
     let parts =
       cards.count > Self.maxUnfilteredCards
       ? [[table].markup(), filter, findings, rest] : [findings, [table].markup(), rest, filter]

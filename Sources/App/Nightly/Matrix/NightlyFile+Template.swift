@@ -42,6 +42,7 @@ extension NightlyFile {
       include:
         - {workload: generated, queues: 12}
         # Thousands of faults inside each quorum queue. It needs 4.2 or later, and takes 5 minutes.
+        # If rabbitmq is an axis, name the version in this entry too.
         # - {scenario: storm}
       # rabbitmq: [3.13.7, 4.3.6]        # from stoat rabbitmq list (default: the system's)
       # resend: [true, false]            # flags take true or false
@@ -54,8 +55,8 @@ extension NightlyFile {
     # One or more rehearsals of a migration before the matrix, with the options of stoat rehearse.
     # rehearse: {definitions: definitions.json, target-version: 4.2.5}
 
-    # Findings that are reported but do not fail the night. An entry has a reason, and any of cause,
-    # queue-type, guarantee, crash, finding (its ID), expires and options such as scenario.
+    # Findings that are reported but do not fail the night. An entry has a reason, and any of bug,
+    # cause, queue-type, guarantee, crash, finding (its ID), expires and options such as scenario.
     accepted:
       - queue-type: mirrored
         cause: documented                # a loss without a documented cause still fails

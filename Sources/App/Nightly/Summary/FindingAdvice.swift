@@ -67,11 +67,11 @@ struct FindingAdvice {
       switch $0 {
       case .shrink: ("shrink", "unexplained failure", "")
       case .rerun: ("repeat", "failed run", "")
-      case .replay: ("replay", "known bug", " on a version with the fix")
+      case .replay: ("replay", "explained failure", " on a version with the fix")
       case .accept:
         (
           "until then, accept",
-          explanation?.kind == .documented ? "documented failure" : "known bug",
+          explanation?.kind == .documented ? "documented failure" : "explained failure",
           " to let nights pass"
         )
       }
@@ -94,13 +94,7 @@ struct FindingAdvice {
       case .shrink: "Shrink it to a small scenario and a bug report" + place
       case .rerun: "Run it again, and read its report"
       case .replay: "Replay it on a version with the fix before you upgrade" + place
-      case .accept where finding.sightings.last?.record.outcome?.inconclusive != nil:
-        "Its run was also inconclusive, so nights pass only with its scenario under \"exclude\" in "
-          + "the matrix. To keep running it, add this to \"accepted\" in the nightly file"
-      case .accept:
-        "Accepting it changes only the exit code. To do so, add this to \"accepted\" in the "
-          + "nightly file, write your own reason into it"
-          + (lastNight.map { ", and repeat the command with --night \($0)" } ?? "")
+      case .accept: "Accepting it changes only the exit code. To do so, " + howToAccept
       }
     let expiry = finding.expiredAcceptance.map { "Its acceptance expired on \($0). " } ?? ""
     let excess =
@@ -108,6 +102,29 @@ struct FindingAdvice {
       ? "Its entry under \"accepted\" covers another cause; \"cause: any\" would cover all. " : ""
     let remedy = step == .accept ? violation.map { "To remove it, \($0.remedy). " } : nil
     return expiry + excess + (remedy ?? "") + text + ":"
+  }
+
+  private var howToAccept: String {
+    "add this to \"accepted\" in the nightly file, write your own reason into it"
+      + (lastNight.map { ", and repeat the command with --night \($0)" } ?? "")
+  }
+
+  /// How to let nights pass until an upgrade brings the fix; nil for the other steps.
+  var interimAcceptance: (instruction: String, entries: [String])? {
+    guard step == .replay else { return nil }
+    return ("To accept it until you upgrade, \(howToAccept):", acceptedEntries)
+  }
+
+  private var acceptedEntries: [String] {
+    let bugs = (explanation?.bugNames ?? []).map { "bug: " + $0 }
+    // The next seed meets the same bug in another cell, where its finding has another ID.
+    if !bugs.isEmpty, finding.sightings.last?.record.outcome?.scope?.behaviours.isEmpty == false {
+      return bugs.map { "{\($0), reason: \(kind ?? "")}" }
+    }
+    let causes = bugs.isEmpty ? ["cause: \(explanation?.kind.rawValue ?? "")"] : bugs
+    return group.findings.flatMap { finding in
+      causes.map { "{finding: \"\(finding.id)\", \($0), reason: \(kind ?? "")}" }
+    }
   }
 
   /// A shell command, or the entries for the nightly file.
@@ -121,16 +138,7 @@ struct FindingAdvice {
       let version = ShellWord.quoted(explanation?.fixedVersion ?? "")
       let replay = "stoat replay \(directory) --rabbitmq \(version)"
       return ["stoat rabbitmq install \(version) && " + replay]
-    case .accept?:
-      let bugs = (explanation?.bugNames ?? []).map { "bug: " + $0 }
-      // The next seed meets the same bug in another cell, where its finding has another ID.
-      if !bugs.isEmpty, finding.sightings.last?.record.outcome?.scope?.behaviours.isEmpty == false {
-        return bugs.map { "{\($0), reason: \(kind ?? "")}" }
-      }
-      let causes = bugs.isEmpty ? ["cause: \(explanation?.kind.rawValue ?? "")"] : bugs
-      return group.findings.flatMap { finding in
-        causes.map { "{finding: \"\(finding.id)\", \($0), reason: \(kind ?? "")}" }
-      }
+    case .accept?: return acceptedEntries
     case .rerun?:
       guard let command = finding.sightings.last?.record.outcome?.reproduce else { return [] }
       let expectation = finding.cell.settings.first { $0.name == "expect" }?.value
@@ -150,8 +158,8 @@ extension NightSummary {
     let advice = FindingGroup.all(of: findings).map { FindingAdvice($0) }
     // Accepting a violation does not remove it, so its remedy stays.
     let violations = claims().violations
-    var tasks = violations.filter { $0.cause?.kind ?? .unexplained != .unexplained }.map(\.remedy)
-      .uniqued()
+    var tasks = ClaimViolation.remedies(
+      of: violations.filter { $0.cause?.kind ?? .unexplained != .unexplained })
     if tasks.count > 3 { tasks = tasks.prefix(2) + ["see the other findings"] }
     let open = FindingGroup.all(of: findings.filter { $0.isOpen && !$0.failsNight })
     tasks += open.compactMap { $0.violation() }.filter {

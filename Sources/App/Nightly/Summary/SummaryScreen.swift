@@ -59,7 +59,7 @@ struct SummaryScreen {
     ]
     let crashes = Array(summary.otherCrashes.prefix(store == nil ? 10 : 3))
     let findings = [
-      section("Failing", failing, showing: shown), gaps,
+      section("Failing", failing, showing: shown), .text(Self.knownBugs(in: failing)), gaps,
       section("Other findings", others, showing: shown - failing.count),
       .section(
         "Broker crashes", [.list(texts: crashes)]),
@@ -76,6 +76,15 @@ struct SummaryScreen {
         + (store == nil
           ? [.section("What ran", tested)] + summary.comparison.behaviourSections : tested)
         + footer)
+  }
+
+  /// A few bugs can cause dozens of findings, which are not all shown.
+  private static func knownBugs(in failing: [FindingGroup]) -> String? {
+    let known = failing.compactMap(\.first.explanation).filter { $0.kind == .knownBug }
+    let names = known.flatMap(\.bugNames).uniqued().sorted()
+    guard failing.count > 1, let first = names.first else { return nil }
+    return "Known bugs that fail the night: \(names.joined(separator: ", ")). To accept one in all "
+      + "cells, add an entry such as {bug: \(first), reason: Known bug} to \"accepted\"."
   }
 
   private var facts: String {
@@ -109,7 +118,10 @@ struct SummaryScreen {
         RichText(joining: facts, separator: " · "), finding.sightings.last.flatMap(report),
         .text(advice.instruction),
       ]
-    return lines.compactMap(\.self) + advice.commands.map(RichText.code)
+    let interim = advice.interimAcceptance.map {
+      [RichText.text($0.instruction)] + $0.entries.map(RichText.code)
+    }
+    return lines.compactMap(\.self) + advice.commands.map(RichText.code) + (interim ?? [])
   }
 
   /// A link out of the night's directory would break under `latest`, so it is given as text.

@@ -113,17 +113,38 @@ import Testing
 
   /// A channel is closed at 5 s.
   @Test(arguments: [
-    ("-1 ms", 5, "which nobody asked for", true), ("3000 ms", 5, "which nobody asked for", false),
-    ("-1 ms", 6, "which nobody asked for", false), ("-1 ms", 5, "a bad frame", false),
+    ("Timeout value used: -1 ms", 5, "which nobody asked for", true),
+    ("Timeout value used: 3000 ms", 5, "which nobody asked for", true),
+    ("unknown delivery tag", 5, "which nobody asked for", false),
+    ("Timeout value used: -1 ms", 6, "which nobody asked for", false),
+    ("Timeout value used: -1 ms", 5, "a bad frame", false),
   ])
-  func onlyADeliveryAtTheCloseForACancelledConsumerIsKnown(
-    timeout: String, second: Int, text: String, isExplained: Bool
+  func onlyADeliveryAtTheCloseForAConsumerTimeoutIsKnown(
+    reason: String, second: Int, text: String, isExplained: Bool
   ) {
-    let close = Event.sessionLost(
-      SessionID(0), reason: SessionLoss("Timeout value used: \(timeout)."))
+    let close = Event.sessionLost(SessionID(0), reason: SessionLoss(reason))
     let closes = TimeoutCloses(in: [TimedEvent(at: .zero + .seconds(5), close)])
     let at = Instant.zero + .seconds(second)
     #expect(closes.explain([Witness(from: at, to: at, text: "\(text)")]) == isExplained)
+  }
+
+  /// The queue is deleted at 5 s, and its publisher stalls until 50 s.
+  @Test(arguments: [(4, true, true), (20, true, false), (4, false, false)])
+  func aForgottenPublisherHasNoConfirmSinceTheDelete(
+    confirmedAt: Int, isIgnored: Bool, isExplained: Bool
+  ) {
+    var steps = [(0, Self.opening), (1, Self.call(0, .publish(Self.message(0))))]
+    for stage in [ChurnOperation.Stage.invoke, .ok] {
+      let delete = BrokerEvent(.delete, number: 0, stage: stage, on: NodeID(1), of: Self.queue)
+      steps.append((5, .broker(delete)))
+    }
+    steps.append((confirmedAt, .completed(OperationID(0), .ok(.confirmed))))
+    let events = steps.sorted { $0.0 < $1.0 }.map { TimedEvent(at: .zero + .seconds($0), $1) }
+    var stall = Witness(from: .zero + .seconds(15), to: .zero + .seconds(50), text: "")
+    stall.client = Self.message(0).client
+    let found = ForgottenPublishers(of: Self.queue, in: events)
+    #expect(found.explain([stall]) { _ in isIgnored } == isExplained)
+    #expect(!ForgottenPublishers(of: Self.queue, in: []).explain([stall]) { _ in true })
   }
 
   enum Reaction: CaseIterable {

@@ -15,11 +15,12 @@ import Testing
 
   /// The first group has automatic acks, and loses a delivery before the kill.
   private func outcome(
-    besideQueues count: Int, first: String = "{workload: {name: combined, set: {auto-ack: 1}}}"
+    besideQueues count: Int, of kind: QueueKind = .quorum,
+    first: String = "{workload: {name: combined, set: {auto-ack: 1}}}"
   ) throws -> RunOutcome {
     let others = Array(repeating: "{workload: {name: combined, set: {failover: 1}}}", count: count)
     let list = ([first] + others).joined(separator: ", ")
-    var run = try EditedRun(.quorum, "groups: [\(list)]\n" + Self.steps, traffic: "")
+    var run = try EditedRun(kind, "groups: [\(list)]\n" + Self.steps, traffic: "")
     run.loseLastDelivery(to: NodeID(2), of: QueueID(0))
     return RunOutcome(try run.result(), isExpectationExplicit: false)
   }
@@ -33,9 +34,38 @@ import Testing
     #expect(outcome.scope?.unknownQueues.map(\.name) == ["stoat.edited.quorum"])
   }
 
+  @Test(arguments: [(0, false), (1, true)])
+  func queuesWithoutTracesNeedOneThatIsDecided(others: Int, isConclusive: Bool) throws {
+    let outcome = try outcome(besideQueues: others, of: .mirrored)
+    #expect(outcome.verdict == .unknown && (outcome.inconclusive == nil) == isConclusive)
+  }
+
   @Test func aQueueWithoutBehavioursMustBeDecided() throws {
     let first = "{workload: queue, traffic: {auto-ack: true}}"
     #expect(try outcome(besideQueues: 4, first: first).inconclusive != nil)
+  }
+
+  /// The first group's queue has no behaviours, and an unknown loss.
+  @Test(arguments: [
+    (Guarantee.eventualDrain, "{name: combined, set: {failover: 1}}", true),
+    (.eventualDrain, "queue", false), (.integrity, "{name: combined, set: {failover: 1}}", false),
+  ])
+  func aQueueThatCannotDrainLeavesGeneratedOnesConclusive(
+    violated: Guarantee, otherWorkload: String, isConclusive: Bool
+  ) throws {
+    let groups = "groups: [{workload: queue}, {workload: \(otherWorkload)}]\n"
+    var result = try EditedRun(.quorum, groups + Self.steps, traffic: "").result()
+    for (place, finding) in result.run.queues[0].findings.enumerated() {
+      if finding.guarantee == violated {
+        result.run.queues[0].findings[place].judgement = .violated
+      } else if finding.guarantee == .atLeastOnce {
+        result.run.queues[0].findings[place].judgement = .unknown("it was not confirmed empty")
+      }
+    }
+    let outcome = RunOutcome(result, isExpectationExplicit: false)
+    #expect(outcome.findings.map(\.signature.guarantee) == [violated.rawValue])
+    #expect((outcome.inconclusive == nil) == isConclusive)
+    #expect(!outcome.held.contains { $0.guarantee == Guarantee.atLeastOnce.rawValue })
   }
 }
 

@@ -59,6 +59,30 @@ import Testing
     }
   }
 
+  @Test func aFixedBugCanBeAcceptedUntilTheUpgrade() throws {
+    var explanation = Self.explanation(.knownBug, fixedIn: "4.1.3")
+    explanation.bugNames = ["a-bug"]
+    let summary = Self.summary(explanation)
+    let entry = "{finding: \"\(summary.findings[0].id)\", bug: a-bug, reason: Known bug}"
+    #expect(summary.markdown.contains(entry) && summary.terminalText(store: "s").contains(entry))
+    #expect(NightPage(summary, directory: "").text.contains("bug: a-bug, reason"))
+  }
+
+  @Test func oneLineNamesAllKnownBugsThatFailTheNight() {
+    let cells = (1...30).map { sampleCell("scenario-\($0)") }
+    let records = cells.enumerated().map { number, cell in
+      var record = sampleRecord(cell, seed: 1, findings: [sampleLoss])
+      var explanation = Self.explanation(.knownBug)
+      explanation.bugNames = ["bug-\(number / 10)"]
+      explanation.bugs = ["reference \(number)"]
+      record.outcome?.explanations = [explanation]
+      return record
+    }
+    var tracker = FindingTracker()
+    let summary = tracker.add(sampleNight(1, cells: cells, records: records))
+    #expect(summary.terminalText(store: "s").contains("bug-0, bug-1, bug-2"))
+  }
+
   @Test func aDocumentedLossHasItsSourceAndTheNightToRepeat() {
     let summary = Self.summary(Self.explanation(.documented))
     for text in [summary.markdown, summary.terminalText(store: "s")] {
