@@ -111,7 +111,9 @@ package struct Behaviour: Sendable {
     WorkloadSettings.Entry(parameter.name, values.drawn.upperBound * values.unit)
   }
 
-  func words(for value: Int64) -> String { summary.replacing("#", with: values.text(value)) }
+  func words(for value: Int64) -> String {
+    summary.fields(separatedBy: "#", omittingEmpty: false).joined(separator: values.text(value))
+  }
 
   func apply(_ value: Int64, to combination: inout Combination) {
     if value != 0 { effect(value, &combination) }

@@ -267,10 +267,9 @@ package struct PlanOptions: Sendable {
     resolved.needsEveryFault = isMeasured && faults.steps.contains(where: \.isOptional)
     // A boot can outlast the tail. The library and the suite have their own timing.
     let awaitsBoot =
-      ScenarioLibrary.named(scenario.name)?.steps != scenario.steps && scenario.exercises.isEmpty
-      && !faults.hasOptionalSteps
-      && resolved.loadExtension == .zero
+      scenario.exercises.isEmpty && !faults.hasOptionalSteps && resolved.loadExtension == .zero
       && faults.steps.contains { $0.fault.kind.startsNode }
+      && ScenarioLibrary.named(scenario.name)?.steps != scenario.steps
     if load == nil, faults.hasTriggers || awaitsBoot, !isMeasured,
       case .tail(let tail) = scenario.ending
     {

@@ -41,11 +41,11 @@ package enum ScenarioLibrary {
 
   /// The library's spelling of a name in any letter case; nil if it has no such scenario.
   package static func canonicalName(_ name: String) -> String? {
-    names.first { WrittenName.matches(name, $0) }
+    WrittenName.find(name, among: names)
   }
 
   static func yaml(of name: String) -> String? {
-    names.firstIndex { WrittenName.matches(name, $0) }.map { texts[$0] }
+    canonicalName(name).flatMap { names.firstIndex(of: $0) }.map { texts[$0] }
   }
 
   /// No fault at all: the control.

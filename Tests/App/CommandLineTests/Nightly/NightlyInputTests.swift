@@ -52,7 +52,8 @@ import Testing
   @Test func theTemplateIsValid() async throws {
     let template = try await nightly("--init")
     try scratch.write("nightly.yaml", template.output)
-    let result = try await nightly("nightly.yaml --dry-run")
+    let result = try await StoatProgram.run(
+      ["nightly", "nightly.yaml", "--dry-run"], in: scratch.path, timeout: .seconds(300))
     #expect(template.succeeded && result.succeeded, "\(result.errors)")
     #expect(
       ["split-brain", "deposed-leader"].allSatisfy(result.output.contains), "\(result.output)")
