@@ -16,6 +16,7 @@
 bugs() ->
     [{"flushed-ack", fun flushed_ack/1},
      {"flushed-ack-restart", fun flushed_ack_restart/1},
+     {"outdated-ack-leader", fun outdated_leader/1},
      {"restored-segment", fun restored_segment/1},
      {"unwritten-overwrite", fun(Mode) -> unwritten_overwrite(restart, Mode) end},
      {"unwritten-overwrite-resend", fun(Mode) -> unwritten_overwrite(resend, Mode) end},
@@ -72,6 +73,33 @@ flushed_ack_restart(Mode) ->
     case applied(a) -- read(b) of
         [] -> no_bug;
         Uncommitted -> {bug, io_lib:format("a has applied ~w, which were never committed", [Uncommitted])}
+    end.
+
+%% A follower that has not written the entries that replace its own is elected, and counts itself as a copy of later
+%% ones. In the control, its disk stalls only after it has written the replacements.
+-spec outdated_leader(mode()) -> verdict().
+outdated_leader(Mode) ->
+    write_uncommitted(lists:seq(1, 60)),
+    %% c votes, but writes nothing, so that it cannot win the next election.
+    elect_b_without_a([c]),
+    stop_node(c),
+    resume_with_stalled_disk(a),
+    publish(b, [101]),
+    wait_until(fun() -> metric(a, last_index) =:= metric(b, last_index) end),
+    Mode =:= control andalso
+        begin ok = sys:resume(log_writer(a)), await_written(a), ok = sys:suspend(log_writer(a)) end,
+    io:format("a's log ends at index ~b, and it has written ~b.~n",
+              [metric(a, last_index), metric(a, last_written_index)]),
+    stop_node(b),
+    _ = confirms(),
+
+    ok = restart_node(c),
+    ok = ra:trigger_election(id(a)),
+    wait_until(fun() -> leader_term(a) =/= none end),
+    publish(a, [102]),
+    case lists:member(102, confirms()) of
+        true -> {bug, "a has confirmed a message that only c has on disk"};
+        false -> no_bug
     end.
 
 %% After a snapshot, a restart restores the end of a segment that fewer entries had replaced. The replica then votes
@@ -427,6 +455,8 @@ elect_b_without_a(Stalled) ->
     [ok = sys:suspend(log_writer(Replica)) || Replica <- Stalled],
     ok = ra:trigger_election(id(b)),
     wait_until(fun() -> leader_term(b) =/= none end),
+    %% a also misses b's first requests, of which an empty one would truncate its log.
+    _ = sys:get_state(b),
     true = register(a, OldLeader),
     ok.
 

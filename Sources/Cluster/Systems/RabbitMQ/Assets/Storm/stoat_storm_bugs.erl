@@ -42,6 +42,9 @@ is_in_log(Index, Term, Log) -> lists:member(element(1, ra_log:fetch_term(Index, 
 avoids_message(await_condition, {pre_vote_rpc, _, _, Term, _, _, _, _}, #{current_term := Own} = Server)
   when Term > Own ->
     is_handing_over(Server) andalso stoat_storm:avoids('two-leaders');
+%% outdated-ack: a leader counts its own copy up to such a replaced entry, so one reply would commit.
+avoids_message(leader, {_, {append_entries_reply, Term, _, _, _, _}}, #{current_term := Term, log := Log}) ->
+    has_replaced_last_written(Log) andalso stoat_storm:avoids('outdated-ack');
 avoids_message(_, _, _) -> false.
 
 %% suspended-peer and missed-nodeup: a leader that hands over ignores this news. It gets it after its wait.
