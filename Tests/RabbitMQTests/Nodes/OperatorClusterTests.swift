@@ -40,6 +40,27 @@ extension LiveClusterTests {
       }
     }
 
+    @Test func theRemovalOfAPolicyCanBeRepeated() async throws {
+      let system = try system
+      func policies() async throws -> [String] {
+        try await system.call.lines(
+          "integer_to_binary(length([P || P <- rabbit_policy:list(), "
+            + "string:find(proplists:get_value(name, P), \"removed\") =/= nomatch]))",
+          on: n1, asking: "the policies", timeout: .seconds(30))
+      }
+      var queue = QueuePlan(
+        id: QueueID(0), name: "removed", kind: .quorum,
+        mirroring: Mirroring(replicas: 0, syncMode: .manual, promoteOnFailure: .always),
+        groupSize: 0,
+        required: [])
+      let bare = queue
+      queue.policy["max-length"] = .integer(5)
+      try await system.replacePolicy(of: queue)
+      #expect(try await policies() == ["1"])
+      for _ in 1...2 { try await system.replacePolicy(of: bare) }
+      #expect(try await policies() == ["0"])
+    }
+
     @Test func membersAreRemovedAndAdded() async throws {
       let system = try system
       _ = try await system.call.lines(
