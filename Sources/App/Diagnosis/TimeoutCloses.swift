@@ -7,7 +7,7 @@ import Operations
 struct TimeoutCloses {
   private static let reason = "Timeout value used: "
   /// Sessions that share the connection end with the delivery, and so at nearly the same time.
-  private static let nearness = Duration.milliseconds(500)
+  private static let nearness = Duration.milliseconds(100)
 
   private let moments: [Instant]
 

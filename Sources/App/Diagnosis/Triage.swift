@@ -232,7 +232,7 @@ package struct Triage {
     return Set(queues.compactMap { $0.finding(.progress)?.witnesses.first?.symptom })
   }
 
-  private func holds(
+  func holds(
     _ condition: KnownBug.Condition, for names: [String], crash: CrashReport?, by onset: Instant
   ) -> Bool {
     let queues = plan.queues.filter { names.contains($0.name) }

@@ -11,10 +11,12 @@ extension KnownBug {
       .linearizableBag,
     ]
     return [("repeat", repeats), ("lose", [.atLeastOnce])].flatMap { effect, symptoms in
+      let isLoss = symptoms == [.atLeastOnce]
       let resent = KnownBug(
         scenario: "resent-settlement",
         title: "A settlement that a channel sends again to a new leader can \(effect) a message",
-        links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
+        links: [], versions: "seen on \(isLoss ? "" : "3.13.7, ")4.2.5 and 4.3.6",
+        since: isLoss ? [4] : [], isCauseConfirmed: false,
         cause: "A new consumer with the same tag numbers its deliveries from 0 again.",
         symptoms: symptoms, conditions: [.resubscriptions], signs: [.resubscribedDuringFailure])
       let released = KnownBug(

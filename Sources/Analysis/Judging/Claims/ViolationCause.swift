@@ -62,9 +62,9 @@ extension CompareResult {
 }
 
 extension RunResult {
-  /// A bug of this version with the same crash site, or the same broken step of Raft.
+  /// A bug of this version that crashes in the same way, or with the same broken step of Raft.
   fileprivate func bug(resembling signature: FindingSignature) -> KnownBug? {
-    if let known = signature.crashSite.flatMap(bug(crashingAt:)) { return known }
+    if let known = signature.crashSite.flatMap({ bugs(crashingAt: $0).first }) { return known }
     guard !identity.isOwnBroker, signature.guarantee == Guarantee.stateMachineSafety.rawValue
     else { return nil }
     let failures = queues.flatMap { $0.finding(.stateMachineSafety)?.witnesses ?? [] }
@@ -74,14 +74,6 @@ extension RunResult {
     }
     return KnownBug.labelled.first {
       $0.affects(identity.systemVersion) && $0.signs.contains(where: signs.contains)
-    }
-  }
-
-  /// A bug of this version that crashes in this function.
-  func bug(crashingAt site: String) -> KnownBug? {
-    if identity.isOwnBroker { return nil }
-    return KnownBug.labelled.first {
-      $0.affects(identity.systemVersion) && $0.crashSite.map { site.contains($0) } == true
     }
   }
 }

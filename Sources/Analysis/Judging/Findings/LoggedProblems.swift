@@ -21,7 +21,7 @@ extension RunResult {
   /// One for each site at which a channel or a process of a queue crashed.
   package var unexplainedCrashes: [UnexplainedCrash] {
     let crashes = timeline.unexplainedCrashRecords.compactMap { record in
-      record.crash.map { (crash: $0, node: record.event.node, report: record.event.detail) }
+      record.crash.map { (crash: $0, node: record.event.node) }
     }
     return crashes.grouped(by: \.crash.raisingFunction).compactMap { same in
       let crash = same[0].crash
@@ -32,15 +32,21 @@ extension RunResult {
       let owner = types.map(\.displayName).joined(separator: " or ")
       let subject = types.isEmpty ? "a broker process" : "a process of \(owner) queues"
       let nodes = same.compactMap(\.node).uniqued().sorted().map(place)
-      let bugs = KnownBug.labelled.filter { bug in
-        !identity.isOwnBroker && bug.affects(identity.systemVersion)
-          && same.contains { bug.fits(crashIn: site, report: $0.report) }
-      }
       let clause =
         "\(subject) crashed in \(site)" + (nodes.isEmpty ? "" : " on \(Readable.list(nodes))")
       return UnexplainedCrash(
         kind: types.count == 1 ? types[0] : nil, clause: Readable.printable(clause),
-        resembledBugs: bugs.grouped(by: \.scenario).map { $0[0].reference })
+        resembledBugs: bugs(crashingAt: site).grouped(by: \.scenario).map { $0[0].reference })
+    }
+  }
+
+  /// The known bugs of this version that fit one of the run's crashes in this function.
+  func bugs(crashingAt site: String) -> [KnownBug] {
+    if identity.isOwnBroker { return [] }
+    let reports = timeline.brokerEvents.filter { $0.crash?.raisingFunction == site }
+      .map { $0.event.detail.filter { !$0.isWhitespace } }
+    return KnownBug.labelled.filter {
+      $0.affects(identity.systemVersion) && $0.fits(crashIn: site, reports: reports)
     }
   }
 
@@ -63,15 +69,17 @@ extension RunResult {
 
 extension KnownBug {
   /// Several bugs crash in one function, and a library function hides the broker's. A bug with a
-  /// known reason therefore needs that reason, and may be anywhere on the stack.
-  fileprivate func fits(crashIn function: String, report: String) -> Bool {
+  /// known reason therefore needs that reason, and may be anywhere on the stack. The reports have
+  /// no white space.
+  fileprivate func fits(crashIn function: String, reports: [String]) -> Bool {
     guard let crashSite else { return false }
     let reasons = conditions.compactMap { condition -> String? in
       if case .crashReason(let text) = condition { text.filter { !$0.isWhitespace } } else { nil }
     }
     if reasons.isEmpty { return function.contains(crashSite) }
-    let text = report.filter { !$0.isWhitespace }
-    return [crashSite, crashSite.replacing(":", with: ",")].contains { text.contains($0) }
-      && reasons.allSatisfy { text.contains($0) }
+    let frames = [crashSite, crashSite.replacing(":", with: ",")]
+    return reports.contains { text in
+      frames.contains { text.contains($0) } && reasons.allSatisfy { text.contains($0) }
+    }
   }
 }

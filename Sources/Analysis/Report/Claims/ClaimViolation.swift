@@ -71,8 +71,10 @@ package struct ClaimViolation: Hashable, Sendable {
   var losingBugs: [KnownBug] { bugs.filter { $0.symptoms.contains(.atLeastOnce) } }
 
   /// The first release in which all of its bugs that have a fix are fixed.
-  package var fixedVersion: String? {
-    bugs.compactMap { $0.fix(after: column.broker.version) }
+  package var fixedVersion: String? { Self.fixedVersion(of: [self]) }
+
+  private static func fixedVersion(of violations: [ClaimViolation]) -> String? {
+    violations.flatMap { one in one.bugs.compactMap { $0.fix(after: one.column.broker.version) } }
       .max { BrokerRelease(numbersIn: $0) < BrokerRelease(numbersIn: $1) }
   }
 }
@@ -148,8 +150,7 @@ extension ClaimViolation {
 
   private static func remedies(ofBugsIn violations: [ClaimViolation]) -> [String] {
     let upgrades = violations.grouped(by: \.column.broker.version).compactMap { same in
-      same.compactMap(\.fixedVersion)
-        .max { BrokerRelease(numbersIn: $0) < BrokerRelease(numbersIn: $1) }
+      fixedVersion(of: same)
         .map { "upgrade to RabbitMQ \($0) or later" + same[0].mirroringNote(for: $0) }
     }
     func unfixed(_ bugs: (ClaimViolation) -> [KnownBug]) -> [String] {

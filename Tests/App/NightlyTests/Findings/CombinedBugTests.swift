@@ -1,7 +1,9 @@
 import Environment
 import Harness
+import Hosts
 import Judging
 import Operations
+import TestSupport
 import Testing
 
 @testable import Diagnosis
@@ -11,14 +13,15 @@ import Testing
 @Suite struct CombinedBugTests {
   private static let queue = QueueID(0)
 
-  private func match(_ guarantees: [Guarantee], signs: Set<KnownBug.Sign>, isCombined: Bool = true)
-    -> KnownMatch
-  {
+  private func match(
+    _ guarantees: [Guarantee], signs: Set<KnownBug.Sign>, isCombined: Bool = true,
+    on version: String = "4.2.5"
+  ) -> KnownMatch {
     let signature = FindingSignature(queueType: .quorum, guarantee: guarantees[0].rawValue)
     var finding = TrialFinding(signature, detail: "")
     finding.others = guarantees.dropFirst().map(\.rawValue)
     return KnownMatch(
-      finding, version: "4.2.5", isCombined: isCombined, holds: { _ in true },
+      finding, version: version, isCombined: isCombined, holds: { _ in true },
       explains: { !$0.signs.isEmpty && signs.isSuperset(of: $0.signs) })
   }
 
@@ -32,6 +35,50 @@ import Testing
     for third in [Guarantee.progress, .eventualDrain, .noResurrection] {
       #expect(!match([.atLeastOnce, .channelOrder, third], signs: both).isComplete)
     }
+  }
+
+  @Test(arguments: [
+    ("3.13.7", Guarantee.noResurrection, true), ("3.13.7", .atLeastOnce, false),
+    ("4.3.6", .atLeastOnce, true),
+  ])
+  func aResentSettlementExplainsNoLossBeforeVersion4(
+    version: String, guarantee: Guarantee, isKnown: Bool
+  ) {
+    #expect(
+      match([guarantee], signs: [.resubscribedDuringFailure], on: version).isComplete == isKnown)
+  }
+
+  @Test(arguments: [false, true]) func aStallBesideARemovedLimitNeedsItsOwnBug(hasOwn: Bool) {
+    let finding = TrialFinding(
+      FindingSignature(queueType: .quorum, guarantee: "queue-limits"), detail: "")
+    var stalled = finding
+    stalled.others = [Guarantee.progress.rawValue]
+    func isKnown(_ finding: TrialFinding) -> Bool {
+      KnownMatch(finding, version: "3.13.7", isCombined: true) { _ in
+        true
+      } explains: { bug in
+        // The blocked publishers are not the stalled clients.
+        bug.signs == [.blockedSinceRemoval] && !bug.symptoms.contains(.progress)
+          || hasOwn && bug.signs.contains(.starvedSinceDelete)
+      }.isComplete
+    }
+    #expect(isKnown(finding) && isKnown(stalled) == hasOwn)
+  }
+
+  @Test(arguments: [(true, 5, true), (true, 15, false), (false, 5, false)])
+  func aBusyLinkWithoutAFaultNeedsASmallBufferAndAnEarlierLine(
+    hasSmallBuffer: Bool, second: Int, holds: Bool
+  ) throws {
+    let scratch = try ScratchDirectory()
+    try LocalHost().makeDirectory(scratch.file("nodes/n1/logs"))
+    let time = "1970-01-01 00:00:" + (second < 10 ? "0" : "") + "\(second).000000+00:00"
+    try scratch.write("nodes/n1/logs/rabbit.log", time + " [warning] busy_dist_port\n")
+    let run = try EditedRun(.quorum, "load: 2s\nsteps: []")
+    var plan = run.plan
+    if hasSmallBuffer { plan.cluster.distributionBuffer = DistributionBuffer(kibibytes: 1) }
+    let triage = Triage(try run.result().run, plan: plan, in: scratch.path)
+    let onset = Instant.zero + .seconds(10)
+    #expect(triage.holds(.nodeFailureOrBusyLink, for: [], crash: nil, by: onset) == holds)
   }
 
   @Test(arguments: [false, true]) func aCrashBesideAKnownBugNeedsItsOwn(hasCrash: Bool) {

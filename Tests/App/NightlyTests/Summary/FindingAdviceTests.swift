@@ -23,6 +23,18 @@ import Testing
     return tracker.add(night)
   }
 
+  @Test(arguments: [2, 3]) func manyCrashesFollowTheClaims(count: Int) throws {
+    let cell = sampleCell("losing")
+    var record = sampleRecord(cell, seed: 1, findings: [])
+    record.outcome?.details = RunDetails(crashes: (1...count).map { "Process \($0) crashed." })
+    var tracker = FindingTracker()
+    let summary = tracker.add(sampleNight(1, cells: [cell], records: [record]))
+    let page = NightPage(summary, directory: "").text
+    let crash = try #require(page.firstRange(of: "Process \(count) crashed."))
+    #expect(page[..<crash.lowerBound].contains("id=\"claims\"") == (count == 3))
+    #expect(page.contains("Broker crashes") == (count == 3))
+  }
+
   private static func explanation(
     _ kind: FindingExplanation.Kind, fixedIn version: String? = nil, selector: String? = nil
   ) -> FindingExplanation {
