@@ -27,10 +27,11 @@ extension ClaimResult {
 
 extension RunResult {
   fileprivate var guaranteeResults: [ClaimResult] {
-    let (guarantees, generated) = (guarantees, Set(generatedQueues.map(\.description.id)))
+    let guarantees = guarantees
+    let apart = Set((generatedQueues + queues.filter(isInFailedGroup)).map(\.description.id))
     return queueTypes.flatMap { type in
       guarantees.compactMap { guarantee in
-        failure(of: guarantee, in: type) ?? success(of: guarantee, in: type, generated: generated)
+        failure(of: guarantee, in: type) ?? success(of: guarantee, in: type, apart: apart)
       }
     }
   }
@@ -57,29 +58,34 @@ extension RunResult {
     return result
   }
 
-  /// A generated queue may be undecided by its own behaviours, so it casts no doubt on the others.
-  private func success(of guarantee: Guarantee, in type: QueueTypeResult, generated: Set<QueueID>)
+  /// A queue of `apart` may be undecided by its own behaviours or failure, so it casts no doubt on
+  /// the others. The result counts it.
+  private func success(of guarantee: Guarantee, in type: QueueTypeResult, apart: Set<QueueID>)
     -> ClaimResult?
   {
     var (held, reasons) = ([Finding](), [String]())
     var doubt = judgement.shortcomings.first
+    var unknown: [QueueResult] = []
     for queue in type.queues {
       switch judgement.judgement(of: guarantee, for: queue) {
       case .held?: held += [queue.finding(guarantee)].compactMap(\.self)
-      case .unknown(let reason)? where !generated.contains(queue.description.id):
-        doubt = doubt ?? reason
-      case .unknown(let reason)?, .notExercised(let reason)?: reasons.append(reason)
+      case .unknown(let reason)?:
+        unknown.append(queue)
+        reasons.append(reason)
+        if !apart.contains(queue.description.id) { doubt = doubt ?? reason }
+      case .notExercised(let reason)?: reasons.append(reason)
       case .violated?, nil: continue
       }
     }
     guard
       type.judgement(of: guarantee) != nil || type.queues.contains(where: { $0.decides(guarantee) })
     else { return nil }
-    if let reason = doubt ?? (held.isEmpty ? reasons.first ?? "" : nil) {
-      return ClaimResult(
-        type.kind, .guarantee(guarantee), .notTested, detail: Readable.printable(reason))
-    }
     var result = ClaimResult(type.kind, .guarantee(guarantee), .held)
+    result.undecided = UndecidedQueues(unknown, in: guarantee)
+    if let reason = doubt ?? (held.isEmpty ? reasons.first ?? "" : nil) {
+      (result.status, result.detail) = (.notTested, Readable.printable(reason))
+      return result
+    }
     result.tried = held.lazy.flatMap(\.exercises).first { $0.count > 0 }.map { first in
       let counts = held.flatMap(\.exercises).filter { $0.kind == first.kind }.map(\.count)
       let isShared = [.cleanLogs, .clusterRecovers].contains(guarantee)

@@ -21,6 +21,8 @@ package struct ClaimResult: Hashable, Sendable {
   package var status: ClaimStatus
   /// What it held over; nil if its checker does not say.
   package var tried: Exercise?
+  /// The queues that it could not decide, unless another violated it.
+  package var undecided: UndecidedQueues?
   /// What happened, the evidence of a rule's situation, or why it was not tested.
   package var detail = ""
   /// The queue of the first counterexample; nil without one, or if that is in the control run.
@@ -44,6 +46,8 @@ extension ClaimResult: JSONRecord {
       kind, Claim(stored: name, isRule: isRule, promise: promise),
       field("status", \.status, .choice), detail: field("detail", \.detail, .string, omitting: ""))
     result.tried = try field("tried", \.tried, .optional(exercise), omitting: nil)
+    result.undecided = try field(
+      "undecided", \.undecided, .optional(UndecidedQueues.codec), omitting: nil)
     result.queue = try field("queue", \.queue, .optional(queueID), omitting: nil)
     return result
   }

@@ -36,11 +36,18 @@ package struct RunFindings: Hashable, Sendable {
   }
 
   /// With `setsAsideQueues`, a few generated queues may stay unknown without casting doubt on the
-  /// others. The caller must report them.
+  /// others, but not all of a type may leave their loss unknown. The caller must report them.
   package init(_ result: CompareResult, for purpose: Purpose, setsAsideQueues: Bool = false) {
     let run = result.run
     func staysInGroup(_ run: RunResult) -> (Guarantee, Judgement, QueueResult) -> Bool {
-      { run.isInFailedGroup($2) || setsAsideQueues && run.isUndecidedByBehaviours($0, $1, of: $2) }
+      { guarantee, found, queue in
+        guard setsAsideQueues else { return run.isInFailedGroup(queue) }
+        if guarantee == .atLeastOnce, queue.hasUnknownLoss, !run.hasDecidedLoss(of: queue.kind) {
+          return false
+        }
+        return run.isInFailedGroup(queue)
+          || run.isUndecidedByBehaviours(guarantee, found, of: queue)
+      }
     }
     let excuses = RunExcuses(result, for: purpose)
     let perQueue = purpose == .search && !run.identity.isSimulated

@@ -49,6 +49,10 @@ extension QueueResult {
 
   package var groupID: Int { GroupPlan.id(inQueueName: description.name) }
 
+  package var hasUnknownLoss: Bool {
+    if case .unknown? = finding(.atLeastOnce)?.judgement { true } else { false }
+  }
+
   fileprivate func sharesClients(with other: QueueResult) -> Bool {
     kind == other.kind && groupID == other.groupID
   }
@@ -99,8 +103,23 @@ extension RunResult {
   package var generatedQueues: [QueueResult] { queues.filter(queues.isGenerated) }
 
   /// The generated queues that are unknown, although nothing in their groups has failed.
-  package var unknownGeneratedQueues: [QueueResult] {
+  private var unknownGeneratedQueues: [QueueResult] {
     generatedQueues.filter { $0.verdict == .unknown && !isInFailedGroup($0) }
+  }
+
+  /// The queues that a night may set aside: the unknown generated ones, and those whose loss a
+  /// failure has left unknown.
+  package var queuesSetAside: [QueueResult] {
+    queues.filter { queue in
+      isInFailedGroup(queue)
+        ? queue.hasUnknownLoss
+        : queue.verdict == .unknown && queues.isGenerated(queue)
+    }
+  }
+
+  /// Whether a queue of this type is known to have lost messages, or to have lost none.
+  func hasDecidedLoss(of kind: QueueKind) -> Bool {
+    queues(of: kind).contains { [.held, .violated].contains($0.finding(.atLeastOnce)?.judgement) }
   }
 
   /// Whether a guarantee is undecided only because of a generated queue's own behaviours, which
@@ -119,9 +138,7 @@ extension RunResult {
   /// evidence in any run, which is tolerable while another queue of the type was decided.
   private func lacksTracesOfDrops(_ queue: QueueResult) -> Bool {
     queue.kind != .quorum && queue.lacksEvidence(for: .atLeastOnce) && queue.hasOnlyPossibleDrops
-      && generatedQueues.contains {
-        $0.kind == queue.kind && $0.finding(.atLeastOnce)?.judgement == .held
-      }
+      && hasDecidedLoss(of: queue.kind)
   }
 }
 

@@ -36,6 +36,7 @@ extension ClaimTable.Cell {
     case .held:
       let parts = [runs.count == 1 && amount != nil ? nil : share(.held), amount]
       return parts.compactMap(\.self).joined(separator: ", ")
+        + (undecided.map { "; unknown in \(Readable.counted($0.queues, "queue"))" } ?? "")
     case .notTested: return ""
     }
   }

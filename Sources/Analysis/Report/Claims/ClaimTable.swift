@@ -24,6 +24,8 @@ package struct ClaimTable: Sendable {
     package fileprivate(set) var runs: [ClaimStatus] = []
     /// What it held over, in all runs together.
     package fileprivate(set) var tried: Exercise?
+    /// The queues that were unknown in the runs that did not violate it.
+    package fileprivate(set) var undecided: UndecidedQueues?
     /// The detail and the URL of the first run that has the cell's status.
     package fileprivate(set) var detail = ""
     package fileprivate(set) var link: String?
@@ -140,6 +142,7 @@ private struct ColumnResults {
     cell.tried = tried.first.map { first in
       Exercise(first.kind, tried.filter { $0.kind == first.kind }.reduce(0) { $0 &+ $1.count })
     }
+    cell.undecided = UndecidedQueues(adding: results.compactMap { $0?.undecided })
     if cell.status != .violated, let old = earlier.first(where: { $0.claims.contains(claim) }) {
       (cell.status, cell.earlierNight) = (.violated, old.night)
       (cell.detail, cell.link) = (old.details.first ?? "", old.sightings.first?.link)

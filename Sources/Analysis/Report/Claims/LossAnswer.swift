@@ -16,6 +16,8 @@ package struct LossAnswer: Hashable, Sendable {
 
   package let column: ClaimTable.Column
   package let kind: Kind
+  /// Whether the fate of some confirmed messages is unknown.
+  let isPartial: Bool
   /// Sentences.
   package let evidence: String
   /// Clauses in the imperative.
@@ -26,6 +28,7 @@ package struct LossAnswer: Hashable, Sendable {
     switch kind {
     case .lost: "lost confirmed messages"
     case .atRisk: "can lose confirmed messages"
+    case .noneFound where isPartial: "had no certain loss, but some messages are unaccounted for"
     case .noneFound:
       column.lossByDesign.map { "lost no confirmed message here, but can lose them \($0)" }
         ?? "lost no confirmed message in these runs"
@@ -34,7 +37,13 @@ package struct LossAnswer: Hashable, Sendable {
   }
 
   /// Runs without a loss do not prove that there can be none, so they are not shown as good.
-  var tone: Tone { kind == .noneFound ? .plain : kind == .unknown ? .doubtful : .bad }
+  var tone: Tone {
+    switch kind {
+    case .lost, .atRisk: .bad
+    case .noneFound: isPartial ? .doubtful : .plain
+    case .unknown: .doubtful
+    }
+  }
 
   var title: String {
     "\(Readable.sentence(column.typeName)) queues on \(column.broker.text) \(words)."
@@ -66,9 +75,11 @@ extension ClaimTable {
     }
     let lossy = figures.filter { $0.figures.lost ?? 0 > 0 }
     let cell = cell(.noLoss, in: column)
+    let open = cell?.undecided.map(Self.sentence)
     func answer(_ kind: LossAnswer.Kind, _ sentences: [String?]) -> LossAnswer {
       LossAnswer(
-        column: column, kind: kind, evidence: sentences.compactMap(\.self).joined(separator: " "),
+        column: column, kind: kind, isPartial: cell?.undecided?.messages ?? 0 > 0,
+        evidence: sentences.compactMap(\.self).joined(separator: " "),
         remedies: ClaimViolation.remedies(of: own))
     }
     let losses = risks.filter { $0.night == nil && $0.claims[0].isAboutLoss }
@@ -99,14 +110,22 @@ extension ClaimTable {
         .atRisk,
         [
           "\(when): \(detail) (\(risk.briefCause)).", risk.cause?.lead,
-          clean.map { "These runs lost none of \($0)." },
+          clean.map { "These runs lost none of \($0)." }, open,
         ])
     }
     guard let clean else {
       let reason = cell.map(\.detail).flatMap { $0.isEmpty ? nil : Readable.shortened($0, to: 160) }
       return answer(.unknown, ["No run could tell" + (reason.map { ": " + $0 } ?? "") + "."])
     }
-    return answer(.noneFound, ["None of \(clean).", Self.limit(of: column)])
+    return answer(.noneFound, ["None of \(clean).", open, Self.limit(of: column)])
+  }
+
+  private static func sentence(about undecided: UndecidedQueues) -> String {
+    let queues = Readable.counted(undecided.queues, "other queue")
+    return undecided.messages == 0
+      ? "Loss is unknown in \(queues)."
+      : "The fate of \(Readable.counted(undecided.messages, "confirmed message")) in \(queues) is "
+        + "unknown."
   }
 
   /// A cell's label has commas, so a list of several gives only their first settings.

@@ -87,9 +87,11 @@ struct BehaviourCoverage: Hashable, Sendable {
 
   private var unknown: [String] {
     guard let first = unknownQueues.first else { return [] }
-    let share = "\(Readable.count(unknownQueues.count)) of \(Readable.count(generatedQueues))"
     let verb = unknownQueues.count == 1 ? "is unknown:" : "are unknown, such as"
-    return ["\(share) generated queues \(verb) \(first.name) (\(first.reason))."]
+    return [
+      "The runs had \(Readable.counted(generatedQueues, "generated queue")).",
+      "\(Readable.counted(unknownQueues.count, "queue")) \(verb) \(first.name) (\(first.reason)).",
+    ]
   }
 
   private var count: String {

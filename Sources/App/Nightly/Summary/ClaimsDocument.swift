@@ -64,6 +64,9 @@ enum ClaimsDocument {
       ],
       "tried": cell.tried.map { ["kind": .string($0.kind.rawValue), "count": .count($0.count)] }
         ?? .null,
+      "undecided": cell.undecided.map {
+        ["queues": .count($0.queues), "messages": .count($0.messages)]
+      } ?? .null,
       "earlier_night": .optionalText(cell.earlierNight), "report": .optionalText(cell.link),
     ]
   }

@@ -30,6 +30,7 @@ struct SummaryFileTests {
         generatedQueues: 4, unknownQueues: [UnknownQueue(name: "q", reason: "not drained")])
       var held = ClaimResult(.quorum, .noLoss, .held)
       held.tried = Exercise(.confirmedMessages, 4_000)
+      held.undecided = UndecidedQueues(queues: 1, messages: 7)
       let advice = try? DoubtAdvice(
         JSONReader(["cause": "mq2 stalled.", "next_step": "Check it."], path: "$"))
       records[0].outcome?.details = RunDetails(claims: [held], doubt: advice)
