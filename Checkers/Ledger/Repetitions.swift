@@ -81,6 +81,8 @@ struct Repetitions {
   private let isExplaining: Bool
   /// By queue.
   private let hazards: [AckHazards]
+  /// By queue: when the broker can have lost one of its consumers.
+  private let consumerLosses: [[Int64]]
   /// The holds with the first ack or discard of their message.
   private let finishes: [Int32]
   /// By message with a duplicate: its first acked hold, and the start of that ack's interval.
@@ -95,6 +97,12 @@ struct Repetitions {
       record.criteria.rules.judgesAfterDisturbances && record.isOver
       && (!record.disturbance.isNone || hasLostSession)
     hazards = record.header.queues.map { AckHazards(of: record.faults.scope(of: $0), in: effects) }
+    consumerLosses = record.queues.map { queue in
+      let late = queue.requests.compactMap {
+        record.endOfChannel(blockedIn: record.requests[Int($0)])
+      }
+      return (queue.consumerLosses + late).sorted()
+    }
   }
 
   /// Counts the acks that a failure can have lost.
@@ -205,7 +213,7 @@ struct Repetitions {
 
   /// Whether the broker can have lost a consumer of a queue in this time.
   private func lostConsumer(of queue: Int, from start: Instant, to end: Instant) -> Bool {
-    let losses = record.queues[queue].consumerLosses
+    let losses = consumerLosses[queue]
     let margin = record.faults.isPolled ? FaultEffects.transit : QueueDrops.heartbeatTimeout
     let next = losses.firstPlace { $0.instant + margin < start }
     return next < losses.count && losses[next].instant <= end + margin

@@ -245,9 +245,10 @@ struct ConsumerTimeline {
   private func closing(in queue: RecordedQueue, capacity: Int) -> Consumer.Release {
     let lostAt = loss(in: queue)
     let hasEnded = lostAt != nil || !queue.record.isOver || consumer.session < 0
+    let end = consumer.requests.last.flatMap(queue.record.endOfChannel) ?? lostAt
     return Consumer.Release(
       kind: .close, session: consumer.session, from: hasEnded ? max(aliveAt, lastAck) : .max,
-      to: lostAt.map(failures.deadline) ?? .max, capacity: capacity)
+      to: end.map(failures.deadline) ?? .max, capacity: capacity)
   }
 
   private mutating func addGetReleases(in queue: RecordedQueue) {
