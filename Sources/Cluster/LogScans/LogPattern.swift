@@ -10,12 +10,15 @@ package struct LogPattern: Hashable, Sendable {
   package let end: String?
   /// The first line of the entry with each of these is kept even if the entry is cut short.
   package let keyLines: [String]
+  /// Where the rest of the entry, beyond `end`, can name a queue. The name is appended to the line.
+  package let queueKey: String?
 
   /// A pattern.
   package init(
     _ name: String, _ text: String, continuedUntil end: String? = nil,
-    keeping keyLines: [String] = []
+    keeping keyLines: [String] = [], namingQueueAfter queueKey: String? = nil
   ) {
+    self.queueKey = queueKey
     self.end = end
     self.keyLines = keyLines
     self.name = name
@@ -27,7 +30,7 @@ package struct LogPattern: Hashable, Sendable {
 package struct LogSearch {
   /// The lines that match, in their order; at most so many of each name.
   package private(set) var found: [LogLine] = []
-  private let wanted: [(name: String, text: [UInt8], end: String?, keyLines: [String])]
+  private let wanted: [(pattern: LogPattern, text: [UInt8])]
   private let limit: Int
   private let characters: Int
   /// The beginning of a line whose end has not come, as far as it is kept.
@@ -35,6 +38,8 @@ package struct LogSearch {
   /// Set while the last line found may continue. Every line of one entry has the same prefix: time,
   /// level and process.
   private var entry: (prefix: [UInt8], end: [UInt8], keyLines: [[UInt8]], hasKey: Bool)?
+  /// Set while the entry of the last line found may still name its queue.
+  private var queueSearch: QueueNameSearch?
   /// Whether the last line found is beyond the limit, and stays only if it is of a new kind.
   private var isLastExtra = false
   /// The kinds of the entries found, as of the last extra one.
@@ -45,9 +50,7 @@ package struct LogSearch {
   /// A search for patterns, of each name at most `limit` lines with at most so many characters.
   /// As many entries of several lines again are kept if each differs from all before it.
   package init(_ patterns: [LogPattern], limit: Int, characters: Int) {
-    wanted = patterns.map {
-      (name: $0.name, text: Array($0.text.utf8), end: $0.end, keyLines: $0.keyLines)
-    }
+    wanted = patterns.map { (pattern: $0, text: Array($0.text.utf8)) }
     self.limit = limit
     self.characters = characters
   }
@@ -70,7 +73,7 @@ package struct LogSearch {
 
   /// A fault can crash dozens of connections at once, which must not crowd out a queue's crash.
   private mutating func endEntry() {
-    entry = nil
+    (entry, queueSearch) = (nil, nil)
     guard isLastExtra, let last = found.popLast() else { return }
     isLastExtra = false
     func shape(_ found: LogLine) -> String { String(found.line.filter(\.isLetter).prefix(200)) }
@@ -90,8 +93,12 @@ package struct LogSearch {
   }
 
   private mutating func match(_ line: ArraySlice<UInt8>, time: (Substring) -> Int64?) {
-    guard let pattern = wanted.first(where: { Self.does(line, contain: $0.text) }) else {
-      return continueEntry(with: line)
+    guard let (pattern, marker) = wanted.first(where: { Self.does(line, contain: $0.text) }) else {
+      continueEntry(with: line)
+      if entry == nil, let name = queueSearch?.name(endingIn: line) {
+        found[found.count - 1].line += " … of queue " + name
+      }
+      return
     }
     endEntry()
     let count = found.count { $0.pattern == pattern.name }
@@ -102,7 +109,8 @@ package struct LogSearch {
       LogLine(
         pattern: pattern.name, line: String(text.prefix(characters)),
         unixNanoseconds: time(text[...])))
-    if let end = pattern.end, let start = line.firstRange(of: pattern.text)?.lowerBound {
+    if let end = pattern.end, let start = line.firstRange(of: marker)?.lowerBound {
+      queueSearch = pattern.queueKey.map { QueueNameSearch(after: $0, prefix: line[..<start]) }
       entry = (
         Array(line[..<start]), Array(end.utf8), pattern.keyLines.map { Array($0.utf8) }, false
       )
@@ -137,7 +145,7 @@ package struct LogSearch {
   }
 
   /// Logs are long and mostly uninteresting: bytes are compared, only hits become text.
-  private static func does(_ line: ArraySlice<UInt8>, contain text: [UInt8]) -> Bool {
+  static func does(_ line: ArraySlice<UInt8>, contain text: [UInt8]) -> Bool {
     guard let first = text.first, line.count >= text.count else { return text.isEmpty }
     return line.withUnsafeBufferPointer { line in
       for start in 0...(line.count - text.count) where line[start] == first {

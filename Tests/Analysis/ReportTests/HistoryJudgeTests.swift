@@ -124,6 +124,25 @@ import Testing
     #expect(try HistoryJudge.judge(history, plan: plan).run.queues[0].decides(.cleanLogs) == fails)
   }
 
+  @Test(arguments: [true, false])
+  func aMirrorsCrashFailsOnlyTheQueueThatItNames(isNamed: Bool) throws {
+    var history = history(kind: .mirrored)
+    var other = history.header.queues[0]
+    (other.id, other.name) = (QueueID(1), "other")
+    history.header.queues.append(other)
+    let report =
+      "crasher: initial call: rabbit_prequeue:init/1 exception exit: {{badmatch,-1}, "
+      + "[{rabbit_mirror_queue_slave,update_delta,2,[]}]} … of queue \(isNamed ? "other" : "gone")"
+    let line = LogLine(pattern: "crash-report", line: report)
+    let crash = BrokerEvent(kind: .logged, node: NodeID(1), evidence: .log(.matched(line)))
+    let end = try #require(history.events.last)
+    history.events.insert(TimedEvent(at: end.at, .broker(crash)), at: history.events.count - 1)
+    var plan = plan(history)
+    plan.exercises = [.mirrorSync]
+    let queues = try HistoryJudge.judge(history, plan: plan).run.queues
+    #expect(queues.map { $0.decides(.cleanLogs) } == [!isNamed, true])
+  }
+
   /// Of what is not required a choice depends on what was exercised, if anything was.
   @Test func whatIsOnlyJudgedCountsAsFarAsItWasExercised() throws {
     let history = history()

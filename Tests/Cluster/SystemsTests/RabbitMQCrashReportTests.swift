@@ -20,6 +20,30 @@ import Testing
     #expect(search.found.map(\.line) == [expected])
   }
 
+  @Test(
+    arguments: [
+      (["{process_name,{gm,{resource,<<\"/\">>,queue,<<\"q.1\">>}}},"], "<0.1.0>", true),
+      (
+        ["{process_name,", "{gm,", "{resource,<<\"/\">>,queue,", "<<\"q.1\">>}}},"], "<0.1.0>", true
+      ),
+      (["{process_name,{gm,{resource,<<\"/\">>,queue,<<\"q.1\">>}}},"], "<0.2.0>", false),
+      (
+        ["{process_name,{rabbit_channel,{<<\"c\">>,1}}},", "{x,queue,<<\"q.1\">>}"], "<0.1.0>",
+        false
+      ),
+      (["messages: [{resource,<<\"/\">>,queue,<<\"q.1\">>}]"], "<0.1.0>", false),
+    ] as [([String], String, Bool)])
+  func aCrashReportEndsWithTheQueueOfItsProcess(rest: [String], writer: String, isNamed: Bool) {
+    let lines =
+      ["crasher:", "exception exit: boom", "ancestors: []"].map { "<0.1.0> " + $0 }
+      + rest.map { writer + "     " + $0 }
+    var search = LogSearch(LogPattern.rabbitMQ, limit: 5, characters: 600)
+    search.take(Array(lines.joined(separator: "\n").utf8), time: { _ in nil })
+    search.finish(time: { _ in nil })
+    let ending = isNamed ? " … of queue q.1" : ""
+    #expect(search.found.map(\.line) == ["<0.1.0> crasher: exception exit: boom" + ending])
+  }
+
   @Test func theInnermostBrokerFrameIsKeptBehindALibraryFunction() {
     let lines = [
       "crasher:", "exception error: " + String(repeating: "x", count: 200),

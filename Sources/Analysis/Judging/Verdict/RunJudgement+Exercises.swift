@@ -24,14 +24,18 @@ extension RunJudgement {
   }
 
   /// Mirrors have no traces, but crash when they notice that they differ from their leader. A run
-  /// that aims at their rules therefore fails on a crash of theirs that no fault explains.
+  /// that aims at their rules therefore fails on a crash of theirs that no fault explains. A crash
+  /// whose report does not name its queue fails all mirrored queues.
   mutating func claimIntactMirrors(for aims: [ReplicationRule]) {
-    guard aims.contains(where: { $0.queueType == .mirrored }), hostFailure == nil,
-      timeline.unexplainedCrashRecords.contains(where: { $0.crash?.site(in: .mirrored) != nil })
-    else { return }
-    for index in queues.indices
-    where queues[index].kind == .mirrored && !queues[index].concerns(.cleanLogs) {
-      queues[index].claimed.append(.cleanLogs)
+    guard aims.contains(where: { $0.queueType == .mirrored }), hostFailure == nil else { return }
+    let mirrored = queues.indices.filter { queues[$0].kind == .mirrored }
+    for record in timeline.unexplainedCrashRecords where record.crash?.site(in: .mirrored) != nil {
+      let owner = mirrored.first {
+        record.event.detail.hasSuffix(" of queue " + queues[$0].description.name)
+      }
+      for index in owner.map({ [$0] }) ?? mirrored where !queues[index].concerns(.cleanLogs) {
+        queues[index].claimed.append(.cleanLogs)
+      }
     }
   }
 

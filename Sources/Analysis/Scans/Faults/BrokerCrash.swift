@@ -21,6 +21,7 @@ package struct BrokerCrash: Hashable, Sendable {
       let report = event.detail.wholeMatch(of: #/(?s)crash(?:-report)?: (.*)/#)?.output.1
     else { return nil }
     let text = String(report).replacing(#/(?:#[A-Za-z]+)?<\d+(?:\.\d+)+>/#, with: "<id>")
+      .replacing(#/ … of queue .+$/#, with: "")
     let call = text.firstMatch(of: #/initial call: (\S+)/#)?.output.1
     let name = text.firstMatch(of: #/CRASH REPORT Process ([^<\s]\S*)/#)?.output.1
     process = (call ?? name).map { String($0) } ?? Self.unknown

@@ -70,6 +70,10 @@ static const unsigned char raft_module[] = {
 #embed "../../../Cluster/Systems/RabbitMQ/Assets/stoat_raft.erl" suffix(, 0)
 };
 
+static const unsigned char log_module[] = {
+#embed "../../../Cluster/Systems/RabbitMQ/Assets/stoat_log.erl" suffix(, 0)
+};
+
 static const unsigned char failpoint_module[] = {
 #embed "../../../Cluster/Systems/RabbitMQ/Assets/stoat_failpoint.erl" suffix(, 0)
 };
@@ -110,6 +114,7 @@ const char *stoat_migration_modules(void) { return (const char *)migration_modul
 const char *stoat_settings_check(void) { return (const char *)settings_check; }
 const char *stoat_trace_module(void) { return (const char *)trace_module; }
 const char *stoat_raft_module(void) { return (const char *)raft_module; }
+const char *stoat_log_module(void) { return (const char *)log_module; }
 const char *stoat_failpoint_module(void) { return (const char *)failpoint_module; }
 const char *stoat_state_module(void) { return (const char *)state_module; }
 const char *stoat_storm_modules(void) { return (const char *)storm_modules; }

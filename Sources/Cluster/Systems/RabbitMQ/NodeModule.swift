@@ -6,6 +6,7 @@ import Environment
 package struct NodeModule: Sendable {
   static let trace = NodeModule(name: "stoat_trace", source: String(cString: stoat_trace_module()))
   static let raft = NodeModule(name: "stoat_raft", source: String(cString: stoat_raft_module()))
+  static let log = NodeModule(name: "stoat_log", source: String(cString: stoat_log_module()))
   package static let failpoint = NodeModule(
     name: "stoat_failpoint", source: String(cString: stoat_failpoint_module()))
   static let state = NodeModule(name: "stoat_state", source: String(cString: stoat_state_module()))

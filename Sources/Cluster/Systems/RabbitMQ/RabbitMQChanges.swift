@@ -18,7 +18,8 @@ extension RabbitMQConfiguration {
     }
     if tracesReplicas {
       changes.append(
-        SetupChange(.tracing, "traced the replicas of quorum queues"))
+        SetupChange(
+          .tracing, "traced the replicas of quorum queues, and shortened huge log entries"))
     }
     return changes
   }

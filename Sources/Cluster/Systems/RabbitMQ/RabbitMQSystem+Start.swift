@@ -69,7 +69,8 @@ extension RabbitMQSystem {
     for file in configuration.files(of: node) {
       try await host.write(file.text, to: "\(config)/\(file.name)", mode: 0o600)
     }
-    for module in [NodeModule.failpoint, .state] + (options.tracesReplicas ? [.trace, .raft] : []) {
+    let tracing: [NodeModule] = options.tracesReplicas ? [.trace, .raft, .log] : []
+    for module in [NodeModule.failpoint, .state] + tracing {
       try await host.write(module.source, to: "\(config)/\(module.fileName)", mode: 0o600)
     }
     if options.fakesClocks { try await setClock(of: node, to: ClockSkew()) }

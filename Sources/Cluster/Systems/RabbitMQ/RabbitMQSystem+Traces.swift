@@ -5,11 +5,12 @@ package import Operations
 import SystemControl
 
 extension RabbitMQSystem: ReplicaTracing {
-  /// Starts the tracer before RabbitMQ boots. Other Erlang processes that the node starts must not
-  /// inherit the variable.
+  /// Starts the tracer and the limit on log entries before RabbitMQ boots. Other Erlang processes
+  /// that the node starts must not inherit the variable.
   static let traceEnvironment = [
     "ERL_AFLAGS":
       "-eval 'os:unsetenv(\"ERL_AFLAGS\"), \(NodeModule.raft.loading), "
+      + "\(NodeModule.log.loading), stoat_log:start(), "
       + "\(NodeModule.trace.loading), stoat_trace:start()'"
   ]
 

@@ -22,6 +22,7 @@ const char *_Nonnull stoat_settings_check(void);
 /// The text of stoat_trace.erl in Sources/Cluster/Systems/RabbitMQ/Assets.
 const char *_Nonnull stoat_trace_module(void);
 const char *_Nonnull stoat_raft_module(void);
+const char *_Nonnull stoat_log_module(void);
 
 /// The text of stoat_failpoint.erl, in the same folder.
 const char *_Nonnull stoat_failpoint_module(void);
