@@ -50,6 +50,10 @@ extension RunResult {
     var result = ClaimResult(
       type.kind, .guarantee(guarantee), promised.isEmpty ? .notPromised : .violated,
       detail: Readable.printable(detail))
+    let unknown = type.queues.filter { queue in
+      if case .unknown? = judgement.judgement(of: guarantee, for: queue) { true } else { false }
+    }
+    result.undecided = UndecidedQueues(unknown, in: guarantee)
     // A report has one section about the logs.
     let isShared = guarantee == .cleanLogs && promised.isEmpty
     result.queue =

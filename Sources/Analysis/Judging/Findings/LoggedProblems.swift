@@ -40,10 +40,10 @@ extension RunResult {
     }
   }
 
-  /// The known bugs of this version that fit one of the run's crashes in this function.
+  /// The known bugs of this version that fit an unexplained crash in this function.
   func bugs(crashingAt site: String) -> [KnownBug] {
     if identity.isOwnBroker { return [] }
-    let reports = timeline.brokerEvents.filter { $0.crash?.raisingFunction == site }
+    let reports = timeline.unexplainedCrashRecords.filter { $0.crash?.raisingFunction == site }
       .map { $0.event.detail.filter { !$0.isWhitespace } }
     return KnownBug.labelled.filter {
       $0.affects(identity.systemVersion) && $0.fits(crashIn: site, reports: reports)

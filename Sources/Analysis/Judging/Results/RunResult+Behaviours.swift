@@ -102,11 +102,6 @@ extension RunResult {
   /// With their dead-letter queues.
   package var generatedQueues: [QueueResult] { queues.filter(queues.isGenerated) }
 
-  /// The generated queues that are unknown, although nothing in their groups has failed.
-  private var unknownGeneratedQueues: [QueueResult] {
-    generatedQueues.filter { $0.verdict == .unknown && !isInFailedGroup($0) }
-  }
-
   /// The queues that a night may set aside: the unknown generated ones, and those whose loss a
   /// failure has left unknown.
   package var queuesSetAside: [QueueResult] {
@@ -128,17 +123,16 @@ extension RunResult {
   func isUndecidedByBehaviours(_ guarantee: Guarantee, _ found: Judgement, of queue: QueueResult)
     -> Bool
   {
-    let avoidable = unknownGeneratedQueues.count { !lacksTracesOfDrops($0) }
+    let avoidable = queuesSetAside.count { !isInFailedGroup($0) && !lacksTracesOfDrops($0) }
     guard queues.isGenerated(queue), avoidable * 4 <= generatedQueues.count else { return false }
     if case .notExercised = found { return true }
     return queue.lacksEvidence(for: guarantee) && queue.hasOnlyPossibleDrops
   }
 
   /// Only quorum queues have traces. A failure therefore leaves the drops of other types without
-  /// evidence in any run, which is tolerable while another queue of the type was decided.
+  /// evidence in any run.
   private func lacksTracesOfDrops(_ queue: QueueResult) -> Bool {
     queue.kind != .quorum && queue.lacksEvidence(for: .atLeastOnce) && queue.hasOnlyPossibleDrops
-      && hasDecidedLoss(of: queue.kind)
   }
 }
 

@@ -94,9 +94,8 @@ extension ClaimTable {
           + "\(Readable.counted(runs.count, "run")))"
       let causes = losses.map(\.briefCause).uniqued().joined(separator: "; ")
       let titles = losses.flatMap(\.losingBugs).map { $0.title + "." }.uniqued().prefix(2)
-      return answer(
-        .lost,
-        [amount + (causes.isEmpty ? "." : ": \(causes).")] + titles + [losses.first?.cause?.lead])
+      let headline = amount + (causes.isEmpty ? "." : ": \(causes).")
+      return answer(.lost, [headline] + titles + [losses.first?.cause?.lead, open])
     }
     let tested = runs.filter { run in
       run.results.contains { $0.kind == column.kind && $0.claim == .noLoss && $0.status == .held }
@@ -124,8 +123,8 @@ extension ClaimTable {
     let queues = Readable.counted(undecided.queues, "other queue")
     return undecided.messages == 0
       ? "Loss is unknown in \(queues)."
-      : "The fate of \(Readable.counted(undecided.messages, "confirmed message")) in \(queues) is "
-        + "unknown."
+      : "\(Readable.counted(undecided.messages, "confirmed message")) in \(queues) "
+        + "\(undecided.messages == 1 ? "is" : "are") unaccounted for."
   }
 
   /// A cell's label has commas, so a list of several gives only their first settings.

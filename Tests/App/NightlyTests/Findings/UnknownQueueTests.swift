@@ -72,6 +72,8 @@ import Testing
     let outcome = RunOutcome(result, isExpectationExplicit: false)
     #expect(outcome.findings.map(\.signature.guarantee).contains(Guarantee.atLeastOnce.rawValue))
     #expect(outcome.verdict == .invalid)
+    let text = try summary(of: result).markdown
+    #expect(text.contains("7 confirmed messages in 1 other queue are unaccounted for"))
   }
 
   @Test func dropsWithoutEvidenceAreNotBlamedOnACrash() throws {
@@ -90,7 +92,7 @@ import Testing
   func anUndrainedQueueIsCountedOnEveryPage(workload: String) throws {
     let groups = "groups: [{workload: \(workload)}, {workload: \(Self.generated)}]\n"
     var result = try EditedRun(.quorum, groups + Self.steps, traffic: "").result()
-    #expect(try !summary(of: result).markdown.contains("The fate of"))
+    #expect(try !summary(of: result).markdown.contains("unaccounted for"))
     result.run.queues[0].leaveUndrained(violating: .eventualDrain)
     let outcome = RunOutcome(result, isExpectationExplicit: false)
     #expect(outcome.inconclusive == nil)
@@ -100,7 +102,7 @@ import Testing
       summary.markdown, summary.terminalText(store: "s"), NightPage(summary, directory: "").text,
     ] {
       let words = text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
-      #expect(words.contains("The fate of 7 confirmed messages in 1 other queue is unknown"))
+      #expect(words.contains("7 confirmed messages in 1 other queue are unaccounted for"))
       #expect(!words.contains("lost no confirmed message"))
     }
     #expect(summary.markdown.contains("; unknown in 1 queue"))
