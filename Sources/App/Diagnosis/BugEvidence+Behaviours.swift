@@ -69,6 +69,11 @@ extension BugEvidence {
     return StaleSettlements(of: queue.description.id, in: events, by: cause).explain(queue)
   }
 
+  func hasLateDeliveries(_ queue: QueueResult) -> Bool {
+    let id = queue.description.id
+    return LateDeliveries.occur(in: id, events, under: effects(on: id).only(.failures))
+  }
+
   /// In these, a channel can miss what a quorum queue sends it.
   private func lossyPeriods(of queue: QueueResult) -> FaultEffects {
     let effects = effects(on: queue.description.id)
@@ -84,10 +89,13 @@ extension BugEvidence {
       queue)
   }
 
-  func hasSilentSubscriptions(_ queue: QueueResult, isExposed: (NodeID) -> Bool) -> Bool {
-    SilentSubscriptions(
-      of: queue.description.id, in: events, under: lossyPeriods(of: queue), isExposed: isExposed
-    ).explain(queue)
+  /// What a limit has dropped is not in the queue, although nobody has received it.
+  func hasSilentSubscriptions(_ queue: QueueResult, _ trace: TraceSigns?) -> Bool {
+    let dropped = Set(trace?.gone(among: queue.undrainedMessages) ?? [])
+    return SilentSubscriptions(of: queue.description.id, in: events, under: lossyPeriods(of: queue))
+    {
+      trace?.hasReplica(on: $0) == false
+    }.explain(queue, apartFrom: dropped)
   }
 
   /// How many consumers a quorum queue can have had at once. One that is cancelled stays until it
@@ -116,6 +124,10 @@ extension BugEvidence {
       && skipped.allSatisfy(\.isUnansweredPublish)
       && ForgottenPublishers(of: queue.description.id, in: events)
         .explain(skipped + stalls.filter { $0.symptom != .starvedConsumer }, isIgnored: isIgnored)
+  }
+
+  func hasForgottenDeliveries(_ queue: QueueResult) -> Bool {
+    queue.hasViolations(onlyOf: ForgottenDeliveries(of: queue.description.id, in: events).messages)
   }
 
   func hasMixedAfterDelete(_ queue: QueueResult) -> Bool {
@@ -158,12 +170,26 @@ extension BugEvidence {
   }
 
   func hasSkippedBacklog(_ queue: QueueResult) -> Bool {
-    SkippedBacklogs(of: queue.description.id, in: events).explain(queue)
+    let name = queue.description.name
+    let crashes = run.timeline.unexplainedCrashRecords.filter { record in
+      let report = CrashReport(record.event, queues: [name])
+      return report?.concerns(name) == true && report?.hasInReason("{badmatch,false}") == true
+    }
+    return SkippedBacklogs(of: queue.description.id, in: events)
+      .explain(queue, crashedAt: crashes.map(\.at).min())
+  }
+
+  func hasOverlappingPolicies(_ queue: QueueResult) -> Bool {
+    OverlappingPolicies(of: queue.description.id, in: events)
+      .explain(queue.finding(.queueLimits)?.witnesses ?? [])
   }
 
   func hasRejectedCommits(_ queue: QueueResult, lost: Set<MessageID>) -> Bool {
     guard let wholeHistory, !lost.isEmpty else { return false }
-    let commits = RejectedCommits(history: wholeHistory, plan: plan)
+    let version = run.identity.systemVersion
+    let commits = RejectedCommits(
+      history: wholeHistory, plan: plan,
+      keepsRemovedLimits: KnownBug.named("removed-limit", on: version)?.affects(version) == true)
     let traced = (try? directory.readTraces(of: plan)).map { traces in
       commits.rejected(in: queue, lost: lost) {
         LossLocator(traces).locate($0, in: queue.description.name)
@@ -173,11 +199,9 @@ extension BugEvidence {
   }
 
   func hasMixedSettlements(_ queue: QueueResult) -> Bool {
-    let promotions = log.filter {
-      $0.line.contains("Promoting mirror") && $0.line.contains("'\(queue.description.name)'")
-    }.map(\.at)
-    guard !promotions.isEmpty, let wholeHistory else { return false }
-    return MixedSettlements(of: queue.description.id, in: wholeHistory, promotions: promotions)
+    let own = promotions.filter { $0.line.contains("'\(queue.description.name)'") }.map(\.at)
+    guard !own.isEmpty, let wholeHistory else { return false }
+    return MixedSettlements(of: queue.description.id, in: wholeHistory, promotions: own)
       .explain(queue, plan: plan)
   }
 

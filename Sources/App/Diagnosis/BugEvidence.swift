@@ -48,6 +48,7 @@ final class BugEvidence {
   }()
   /// The lines of all nodes' logs that have a time, in its order.
   lazy var log: [LogLine] = plan.nodes.flatMap(lines).sorted { $0.at < $1.at }
+  lazy var promotions = log.filter { $0.line.contains("Promoting mirror") }
   lazy var busyLinks = BusyLinks.incidents(in: log)
   /// The run's queues with a witness of every violation; empty if the history cannot be read.
   private lazy var queues: [QueueResult] = {
@@ -261,11 +262,10 @@ final class BugEvidence {
     case .stalledSinceDelete: return stallsOnlySinceDeletes(queue)
     case .missedStatus: return hasMissedStatus(queue)
     case .skippedBacklog: return hasSkippedBacklog(queue)
+    case .overlappingPolicies: return hasOverlappingPolicies(queue)
     case .subscribedBeforeKill: return hasRecentSubscriptions(queue)
     case .cancelledAfterSilence:
-      return hasSilentSubscriptions(queue) {
-        traces?[queue.description.name]?.hasReplica(on: $0) == false
-      }
+      return hasSilentSubscriptions(queue, traces?[queue.description.name])
     case .uncancelledAtDelete: return !uncancelledConsumers(of: queue).sessions.isEmpty
     case .starvedSinceDelete:
       return uncancelledConsumers(of: queue).explain(queue.finding(.progress)?.witnesses ?? [])
@@ -273,11 +273,13 @@ final class BugEvidence {
       return hasForgottenPublishers(queue) {
         traces?[queue.description.name]?.hasIgnoredPublish(of: $0) == true
       }
+    case .flaggedAfterDelete: return hasForgottenDeliveries(queue)
     case .mixedAfterDelete: return hasMixedAfterDelete(queue)
     case .deleteDuringFailure: return hasDeleteDuringFailure(queue)
     case .unknownToReplica: return isUnknownToReplica(queue)
     case .overfullRestart: return hasOverfullRestart(queue)
     case .settledAfterRelease: return hasSettlementsAfterRelease(queue)
+    case .lateDeliveries: return hasLateDeliveries(queue)
     case .reversedBatches: return hasReversedBatches(queue)
     case .downSinceMaintenance: return isDownSinceMaintenance(queue)
     // Listed, so that the compiler reports a new sign without a check.

@@ -17,6 +17,7 @@ struct DeleteErrors {
 
   /// When the queue was being deleted.
   let periods: [ClosedRange<Instant>]
+  /// In the order of its times.
   let log: [BugEvidence.LogLine]
 
   /// For a crash that names no queue.
@@ -25,7 +26,8 @@ struct DeleteErrors {
   /// Whether a delete explains the internal error of a client on this node.
   func explain(_ error: Witness, on node: NodeID?, of queue: String) -> Bool {
     let near = error.to.earlier(by: Self.clockSkew)...error.to + Self.clockSkew
-    let lines = log.filter { $0.node == node && near.contains($0.at) }
+    let first = log.firstPlace { $0.at < near.lowerBound }
+    let lines = log[first...].prefix { $0.at <= near.upperBound }.filter { $0.node == node }
     if isDuringDelete(error.to) {
       return Self.goneInErrors.contains { error.text.contains($0) }
         || lines.contains(where: Self.reportsGoneQueue)

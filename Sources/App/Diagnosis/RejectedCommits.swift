@@ -12,9 +12,12 @@ struct RejectedCommits {
 
   let history: History
   let plan: TestPlan
+  /// Whether the version has the bug `removed-limit`.
+  var keepsRemovedLimits = false
 
   /// Whether nacks in place of the commits would leave no loss, and would have been correct, or
-  /// those of a channel that missed its queue's status in one of the `failures`.
+  /// those of a channel that missed its queue's status in one of the `failures`, or that stayed
+  /// blocked by `removed-limit`.
   func explain(_ lost: Set<MessageID>, in queue: QueueID, after failures: FaultEffects = .init())
     -> Bool
   {
@@ -25,7 +28,8 @@ struct RejectedCommits {
         History(header: history.header, events: events), plan: plan.withAllWitnesses),
       let result = judged.run.queues.first(where: { $0.description.id == queue })
     else { return false }
-    let missed = MissedStatuses(of: queue, in: events, after: failures).messages
+    var missed = MissedStatuses(of: queue, in: events, after: failures).messages
+    if keepsRemovedLimits { missed.formUnion(BlockedPublishers(of: queue, in: events).messages) }
     return result.finding(.queueLimits)?.witnesses.allSatisfy {
       $0.message.map(missed.contains) == true
     } == true

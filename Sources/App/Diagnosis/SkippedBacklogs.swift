@@ -6,14 +6,17 @@ import Operations
 /// The sign of `cancel-leaves-backlog`: after a consumer had cancelled, the next one first received
 /// a new message, and only then those that had waited.
 struct SkippedBacklogs {
+  /// How long after a cancel its crash may be logged.
+  private static let crashDelay = Duration.seconds(10)
+
   /// The waiting messages, and those that overtook them.
   private(set) var messages: Set<MessageID> = []
   /// When a message first overtook others.
   private var since: Instant?
+  private var cancels: [Instant] = []
 
   init(of queue: QueueID, in events: [TimedEvent]) {
     var published: [MessageID: Instant] = [:]
-    var cancels: [Instant] = []
     var deliveries: [(receipt: Receipt, at: Instant)] = []
     for timed in events {
       switch timed.event {
@@ -44,14 +47,24 @@ struct SkippedBacklogs {
 
   /// Whether only these messages are out of order. Once one has overtaken others, the queue has
   /// lost count of what it delivered, and any redelivery may lack its flag.
-  func explain(_ queue: QueueResult) -> Bool {
-    guard let since else { return false }
+  ///
+  /// `crash` is when an assertion of the queue or a mirror first failed. If that followed a cancel,
+  /// the queue's processes go on crashing and restarting. That reorders messages, nacks publishes
+  /// and closes channels, but explains no loss.
+  func explain(_ queue: QueueResult, crashedAt crash: Instant?) -> Bool {
+    let broken = crash.flatMap { crash in
+      cancels.first { crash.earlier(by: Self.crashDelay) <= $0 && $0 <= crash }
+    }
+    guard let first = [since, broken].compactMap(\.self).min() else { return false }
     return queue.deciding.filter(queue.violates).allSatisfy { guarantee in
       (queue.finding(guarantee)?.witnesses ?? []).allSatisfy { witness in
+        let isBroken = broken.map { $0 <= witness.to } == true
         switch guarantee {
-        case .channelOrder, .linearizableFIFO: witness.message.map(messages.contains) == true
-        case .flaggedRedelivery: since <= witness.to
-        default: guarantee == .cleanLogs
+        case .channelOrder, .linearizableFIFO:
+          return isBroken || witness.message.map(messages.contains) == true
+        case .flaggedRedelivery, .noInternalErrors: return first <= witness.to
+        case .queueLimits: return isBroken && witness.text.contains("was nacked at")
+        default: return guarantee == .cleanLogs
         }
       }
     }

@@ -131,8 +131,44 @@ extension KnownBug {
       links: ["\(server)/commit/8cb313d5a1"], versions: "seen on 3.13.7; fixed in 4.0.0",
       fixedIn: [4, 0], isCauseConfirmed: false,
       cause: "A classic queue activates the next consumer, but does not deliver to it.",
-      symptoms: [.channelOrder, .linearizableFIFO, .flaggedRedelivery],
+      symptoms: [.channelOrder, .linearizableFIFO, .flaggedRedelivery, .queueLimits],
       conditions: [.singleActiveConsumer], signs: [.skippedBacklog])
+  }
+
+  static let crashesAfterCancel = [
+    ("A mirror", "rabbit_mirror_queue_slave:process_instruction"),
+    ("A classic queue", "rabbit_variable_queue:a/1"),
+  ].map { process, site in
+    KnownBug(
+      scenario: "cancel-leaves-backlog", queueType: .mirrored,
+      title: "\(process) crashes after the single active consumer has cancelled",
+      links: [], versions: "seen on 3.13.7", fixedIn: [4, 0], isCauseConfirmed: false,
+      cause: "The queue delivers a new message directly, although it is not empty.",
+      symptoms: [.cleanLogs], crashSite: site,
+      conditions: [.singleActiveConsumer, .crashReason("{badmatch,false}")],
+      signs: [.skippedBacklog])
+  }
+
+  static let concurrentPolicies = [QueueKind.quorum, .mirrored, .plain].map { type in
+    KnownBug(
+      scenario: "concurrent-policies", queueType: type,
+      title: "A change of one policy can undo a concurrent change of another",
+      links: [], versions: "seen on 3.13.7 and 4.3.6", isCauseConfirmed: false,
+      cause: "Each change reads all policies first, and later applies them to all queues.",
+      symptoms: [.queueLimits], conditions: [.behaviours], signs: [.overlappingPolicies])
+  }
+
+  /// Ra 3.3.0 handles the first of these results.
+  static let terminatingFollowers = [
+    ("{stop,", ["https://github.com/rabbitmq/ra/commit/09899df6"]), ("{keep_state,", []),
+  ].map { result, links in
+    KnownBug(
+      scenario: "terminating-follower",
+      title: "A follower crashes while it waits to terminate after the deletion of its queue",
+      links: links, versions: "seen on 4.2.5 and 4.3.6", since: [4], isCauseConfirmed: false,
+      cause: "Inferred from logs: it has no clause for some results of an ordinary follower.",
+      symptoms: [.cleanLogs], crashSite: "ra_server_proc:terminating_follower",
+      conditions: [.crashReason("no case clause matching " + result)])
   }
 
   static func deliveryAfterCancel(_ type: QueueKind) -> KnownBug {

@@ -5,7 +5,8 @@ import Operations
 extension KnownBug {
   /// Found by generated workloads. They have no scenario; most have a script in docs/reports.
   package static let foundByBehaviours =
-    entries + cancelsDuringDelete + requestsWhileDown + wrongSettlements
+    entries + cancelsDuringDelete + requestsWhileDown + wrongSettlements + crashesAfterCancel
+    + concurrentPolicies + terminatingFollowers
 
   private static let entries = [
     KnownBug(
@@ -121,6 +122,13 @@ extension KnownBug {
       conditions: [.redeclares, .resubscriptions],
       signs: [.state(.firstDeliveryUnacked), .uncancelledAtDelete]),
     KnownBug(
+      scenario: "forgotten-consumer",
+      title: "A consumer of a deleted queue holds messages of the new one without receiving them",
+      links: [], versions: "seen on 3.13.7", fixedIn: [4, 0], isCauseConfirmed: false,
+      cause: "The channel ignores the new queue's deliveries, which are requeued when it closes.",
+      symptoms: [.flaggedRedelivery, .linearizableBag, .linearizableFIFO],
+      conditions: [.redeclares], signs: [.flaggedAfterDelete]),
+    KnownBug(
       scenario: "repeated-consume-ok",
       title:
         "A consume or cancel is answered twice if a member of its quorum queue stops meanwhile",
@@ -179,17 +187,23 @@ extension KnownBug {
       symptoms: [.progress, .confirmProtocol],
       conditions: [.redeclares, .nodeFailure, .stall([.noConfirms, .starvedConsumer])],
       signs: [.unconfirmedSinceDelete, .deleteDuringFailure]),
+    KnownBug(
+      scenario: "resent-settlement",
+      title: "A consumer that reuses its tag during a failure never receives its first deliveries",
+      links: [], versions: "seen on 3.13.7", isCauseConfirmed: false,
+      cause: "Late deliveries of the former subscription make the new ones look like duplicates.",
+      symptoms: [.eventualDrain, .noOrphans], conditions: [.nodeFailure, .resubscriptions],
+      signs: [.state(.firstDeliveryUnacked), .lateDeliveries]),
     mixedAfterDelete(.plain), mixedAfterDelete(.mirrored),
     restartDropsHead(.plain), restartDropsHead(.mirrored),
     cancelLeavesBacklog(.plain), cancelLeavesBacklog(.mirrored),
     KnownBug(
-      scenario: "cancel-leaves-backlog", queueType: .mirrored,
-      title: "A mirror crashes after the single active consumer of its queue has cancelled",
+      scenario: "restart-beside-mirror", queueType: .mirrored,
+      title: "A mirrored queue that restarts after a crash can crash again when it adds a mirror",
       links: [], versions: "seen on 3.13.7", fixedIn: [4, 0], isCauseConfirmed: false,
-      cause: "The master delivers a new message directly, although the queue is not empty.",
-      symptoms: [.cleanLogs], crashSite: "rabbit_mirror_queue_slave:process_instruction",
-      conditions: [.singleActiveConsumer, .crashReason("{badmatch,false}")],
-      signs: [.skippedBacklog]),
+      cause: "Inferred from logs: its record lists two processes on the mirror's node.",
+      symptoms: [.cleanLogs], crashSite: "rabbit_mirror_queue_slave:init_it_in_mnesia",
+      conditions: [.crashReason("case_clause")], signs: [.logged("Restarting crashed queue")]),
     deliveryAfterCancel(.plain), deliveryAfterCancel(.mirrored),
     KnownBug(
       scenario: "cancelled-consumer",
@@ -247,13 +261,6 @@ extension KnownBug {
       cause: "After a restart or a failover, it looks up the old tag to dead-letter the message.",
       symptoms: [.cleanLogs], crashSite: "rabbit_variable_queue:lookup_pending_ack",
       conditions: [.queueRestart, .crashReason("badkey")]),
-    KnownBug(
-      scenario: "terminating-follower",
-      title: "A follower crashes while it waits to terminate after the deletion of its queue",
-      links: [], versions: "seen on 4.2.5 and 4.3.6", since: [4], isCauseConfirmed: false,
-      cause: "Inferred from logs.", symptoms: [.cleanLogs],
-      crashSite: "ra_server_proc:terminating_follower",
-      conditions: [.crashReason("no case clause matching {keep_state,")]),
     KnownBug(
       scenario: "rewritten-wal-batch",
       title: "Ra's log writer crashes if a replica writes an earlier index in the same batch",

@@ -46,9 +46,9 @@ extension KnownBug {
   private static let withoutReport: Set<String> = [
     "consumer-priority", "cut-while-resuming", "delete-during-boot", "drain-master",
     "exclusive-partition", "full-queue-failover", "late-dead-letter-worker", "many-consumers",
-    "remove-during-upgrade", "replica-after-delete", "reset-peers", "restart-during-delete",
-    "resubscribe", "rewritten-wal-batch", "sibling-unbind", "slow-publisher", "stream-election",
-    "stream-replica-removed", "stream-resend", "stream-subscribe-during-retention",
-    "terminating-follower", "timer-without-log-writer",
+    "remove-during-upgrade", "replica-after-delete", "reset-peers", "restart-beside-mirror",
+    "restart-during-delete", "resubscribe", "rewritten-wal-batch", "sibling-unbind",
+    "slow-publisher", "stream-election", "stream-replica-removed", "stream-resend",
+    "stream-subscribe-during-retention", "terminating-follower", "timer-without-log-writer",
   ]
 }

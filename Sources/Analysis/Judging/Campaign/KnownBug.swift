@@ -154,10 +154,14 @@ package struct KnownBug: Hashable, Sendable {
     /// Each wrong message was held by a consumer when that settled a delivery from before a failure
     /// and a resubscription.
     case settledAfterRelease
+    /// A failure delayed a cancel, and deliveries came with the answer to the next consume.
+    case lateDeliveries
     /// Since a failure, each wrongly answered publisher has got other answers than the rest.
     case missedStatus
     /// After a cancel, a new message overtook the waiting ones.
     case skippedBacklog
+    /// Each violation of a limit followed a change of the policy that another change outlasted.
+    case overlappingPolicies
     /// Each starved consumer had subscribed just before a node was killed.
     case subscribedBeforeKill
     /// Each undrained message can have gone to a consumer without a local replica, which received
@@ -169,6 +173,8 @@ package struct KnownBug: Hashable, Sendable {
     case starvedSinceDelete
     /// Likewise, and the new queue has ignored all publishes of each stalled publisher.
     case unconfirmedSinceDelete
+    /// Each wrongly flagged message was waiting when a consumer of the deleted queue left.
+    case flaggedAfterDelete
     /// A delete of the queue met a failure.
     case deleteDuringFailure
     /// One settlement of each starved consumer covered deliveries from before and after a delete.

@@ -194,6 +194,30 @@ import Testing
     #expect(SkippedBacklogs(of: Self.queue, in: events).messages == Set(skipped.map(message)))
   }
 
+  /// A consumer cancels at 20 s.
+  @Test(
+    arguments: [
+      (.channelOrder, 40, 22, true), (.queueLimits, 40, 22, true), (.channelOrder, 10, 22, false),
+      (.channelOrder, 40, 35, false), (.channelOrder, 40, nil, false),
+      (.atLeastOnce, 40, 22, false),
+      (.noResurrection, 40, 22, false),
+    ] as [(Guarantee, Int, Int?, Bool)])
+  func aCrashAfterACancelExplainsNoLoss(
+    guarantee: Guarantee, second: Int, crash: Int?, isExplained: Bool
+  ) throws {
+    let run = try EditedRun(.mirrored, "workload: queue\ntail: 5s\nsteps: []")
+    var queue = try run.result().run.queues[0]
+    let time = Instant.zero + .seconds(second)
+    var finding = Finding(guarantee: guarantee, queue: Self.queue, judgement: .violated)
+    finding.witnesses = [Witness(message: nil, from: time, to: time, text: "was nacked at once")]
+    (queue.findings, queue.claimed) = ([finding], [guarantee])
+    let cancel = Invocation(
+      operation: OperationID(0), client: ClientID(0), queue: Self.queue, action: .cancel)
+    let sign = SkippedBacklogs(
+      of: Self.queue, in: [TimedEvent(at: .zero + .seconds(20), .invoked(cancel))])
+    #expect(sign.explain(queue, crashedAt: crash.map { .zero + .seconds($0) }) == isExplained)
+  }
+
   @Test func aStallBesideALossNeedsABugThatLoses() {
     let stall: KnownBug.Sign = .state(.abandonedConsumer)
     #expect(!match([.eventualDrain, .atLeastOnce], signs: [stall]).isComplete)
