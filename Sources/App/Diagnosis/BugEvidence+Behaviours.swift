@@ -69,11 +69,6 @@ extension BugEvidence {
     return StaleSettlements(of: queue.description.id, in: events, by: cause).explain(queue)
   }
 
-  func hasLateDeliveries(_ queue: QueueResult) -> Bool {
-    let id = queue.description.id
-    return LateDeliveries.occur(in: id, events, under: effects(on: id).only(.failures))
-  }
-
   /// In these, a channel can miss what a quorum queue sends it.
   private func lossyPeriods(of queue: QueueResult) -> FaultEffects {
     let effects = effects(on: queue.description.id)

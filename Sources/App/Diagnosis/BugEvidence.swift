@@ -279,7 +279,6 @@ final class BugEvidence {
     case .unknownToReplica: return isUnknownToReplica(queue)
     case .overfullRestart: return hasOverfullRestart(queue)
     case .settledAfterRelease: return hasSettlementsAfterRelease(queue)
-    case .lateDeliveries: return hasLateDeliveries(queue)
     case .reversedBatches: return hasReversedBatches(queue)
     case .downSinceMaintenance: return isDownSinceMaintenance(queue)
     // Listed, so that the compiler reports a new sign without a check.

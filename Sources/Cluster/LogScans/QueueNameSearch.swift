@@ -1,5 +1,5 @@
-/// Finds the queue that a crashed process belonged to, in the dictionary of its crash report. Erlang
-/// prints the term on one line or on several.
+/// Finds the queue that a crashed process belonged to, in the dictionary of its crash report.
+/// Erlang prints the term on one line or on several.
 struct QueueNameSearch {
   private static let longestTerm = 5
 

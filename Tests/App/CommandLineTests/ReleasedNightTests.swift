@@ -95,6 +95,15 @@ import Testing
     #expect(output.contains("records in claims"), "\(output)")
   }
 
+  @Test func theRecordsOfTheMeasuredNightsRebuildTheirSummaries() async throws {
+    let archives = LocalHost().directoryEntries(fixtures + "../week")
+    for archive in archives { try await unpack("../week/" + archive) }
+    try await expectExit(0, "nightly", "--store", "nightly", "--rebuild")
+    #expect(LocalHost().directoryEntries(scratch.file("nightly/nights")).count == archives.count)
+    let first = try #require(LocalHost().readText(scratch.file("nightly/nights/week-1/summary.md")))
+    #expect(first.contains("2,343 confirmed messages in 6 other queues are unaccounted for"))
+  }
+
   @Test func theExportsKeepTheirVerdicts() async throws {
     try await unpack("exports.tar.gz")
     try await expectExit(1, "check", "run.jsonl")

@@ -187,13 +187,6 @@ extension KnownBug {
       symptoms: [.progress, .confirmProtocol],
       conditions: [.redeclares, .nodeFailure, .stall([.noConfirms, .starvedConsumer])],
       signs: [.unconfirmedSinceDelete, .deleteDuringFailure]),
-    KnownBug(
-      scenario: "resent-settlement",
-      title: "A consumer that reuses its tag during a failure never receives its first deliveries",
-      links: [], versions: "seen on 3.13.7", isCauseConfirmed: false,
-      cause: "Late deliveries of the former subscription make the new ones look like duplicates.",
-      symptoms: [.eventualDrain, .noOrphans], conditions: [.nodeFailure, .resubscriptions],
-      signs: [.state(.firstDeliveryUnacked), .lateDeliveries]),
     mixedAfterDelete(.plain), mixedAfterDelete(.mirrored),
     restartDropsHead(.plain), restartDropsHead(.mirrored),
     cancelLeavesBacklog(.plain), cancelLeavesBacklog(.mirrored),

@@ -154,8 +154,6 @@ package struct KnownBug: Hashable, Sendable {
     /// Each wrong message was held by a consumer when that settled a delivery from before a failure
     /// and a resubscription.
     case settledAfterRelease
-    /// A failure delayed a cancel, and deliveries came with the answer to the next consume.
-    case lateDeliveries
     /// Since a failure, each wrongly answered publisher has got other answers than the rest.
     case missedStatus
     /// After a cancel, a new message overtook the waiting ones.
