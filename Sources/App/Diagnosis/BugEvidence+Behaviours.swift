@@ -84,13 +84,10 @@ extension BugEvidence {
       queue)
   }
 
-  /// What a limit has dropped is not in the queue, although nobody has received it.
-  func hasSilentSubscriptions(_ queue: QueueResult, _ trace: TraceSigns?) -> Bool {
-    let dropped = Set(trace?.gone(among: queue.undrainedMessages) ?? [])
-    return SilentSubscriptions(of: queue.description.id, in: events, under: lossyPeriods(of: queue))
-    {
-      trace?.hasReplica(on: $0) == false
-    }.explain(queue, apartFrom: dropped)
+  func hasSilentSubscriptions(_ queue: QueueResult, isExposed: (NodeID) -> Bool) -> Bool {
+    SilentSubscriptions(
+      of: queue.description.id, in: events, under: lossyPeriods(of: queue), isExposed: isExposed
+    ).explain(queue)
   }
 
   /// How many consumers a quorum queue can have had at once. One that is cancelled stays until it

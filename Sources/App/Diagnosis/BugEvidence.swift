@@ -265,7 +265,9 @@ final class BugEvidence {
     case .overlappingPolicies: return hasOverlappingPolicies(queue)
     case .subscribedBeforeKill: return hasRecentSubscriptions(queue)
     case .cancelledAfterSilence:
-      return hasSilentSubscriptions(queue, traces?[queue.description.name])
+      return hasSilentSubscriptions(queue) {
+        traces?[queue.description.name]?.hasReplica(on: $0) == false
+      }
     case .uncancelledAtDelete: return !uncancelledConsumers(of: queue).sessions.isEmpty
     case .starvedSinceDelete:
       return uncancelledConsumers(of: queue).explain(queue.finding(.progress)?.witnesses ?? [])

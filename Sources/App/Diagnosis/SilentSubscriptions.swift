@@ -45,8 +45,8 @@ struct SilentSubscriptions {
   }
 
   /// Whether these are all the messages that the drain left in a queue.
-  func explain(_ queue: QueueResult, apartFrom dropped: Set<MessageID> = []) -> Bool {
-    let left = queue.undrainedMessages.filter { !dropped.contains($0) }
+  func explain(_ queue: QueueResult) -> Bool {
+    let left = queue.undrainedMessages
     return !left.isEmpty && left.allSatisfy(messages.contains)
   }
 }
