@@ -153,7 +153,7 @@ extension KnownBug {
     KnownBug(
       scenario: "concurrent-policies", queueType: type,
       title: "A change of one policy can undo a concurrent change of another",
-      links: [], versions: "seen on 3.13.7 and 4.3.6", isCauseConfirmed: false,
+      links: [], versions: "seen on 3.13.7", isCauseConfirmed: false,
       cause: "Each change reads all policies first, and later applies them to all queues.",
       symptoms: [.queueLimits], conditions: [.behaviours], signs: [.overlappingPolicies])
   }
