@@ -25,7 +25,9 @@ if [[ $$ != 1 || ${1:-} != --inside ]]; then
   mkdir "$OUT/log" "$OUT/data"
   cp "$(dirname "$0")"/{rabbitmq.conf,advanced.config,enabled_plugins} "$OUT"
   cp "${SCRIPT:-$(dirname "$0")/reproduce.py}" "$OUT/reproduce.py"
-  find "$(dirname "$0")" -maxdepth 1 -name '*.erl' -exec cp {} "$OUT" ';'
+  if grep -q stoat_failpoint "$OUT/reproduce.py"; then
+    cp "$(dirname "$0")/stoat_failpoint.erl" "$OUT"
+  fi
   export OUT PATH=$sbin:$PATH:/usr/sbin:/sbin
   namespaces=(--net --pid --fork --kill-child --mount-proc)
   ((EUID == 0)) || namespaces+=(--map-root-user)
