@@ -6,9 +6,6 @@ import Record
 /// When the limits of a queue were in force, given the changes of its policy; instants in
 /// nanoseconds.
 struct LimitPeriods {
-  /// How long a queue may take to apply a policy.
-  private static let lag = Duration.seconds(2).nanoseconds
-
   /// By how much a limit may have been higher than planned.
   let factor: Int
   private var possible: [ClosedRange<Int64>] = []
@@ -21,7 +18,7 @@ struct LimitPeriods {
     factor = changes.contains { $0.action == .changePolicy } ? QueuePlan.changedLimitFactor : 1
     var (possibleFrom, certainFrom): (Int64?, Int64?) = (.min, .min)
     for (number, change) in changes.enumerated() {
-      let applied = change.stage == .ok ? change.endedAt + Self.lag : .max
+      let applied = change.stage == .ok ? change.endedAt + QueuePlan.policyLag.nanoseconds : .max
       let next = changes.indices.contains(number + 1) ? changes[number + 1].invokedAt : .max
       // A disturbance may keep a change from the queue until the next one.
       let isApplied = applied < next && queue.isCalm(from: change.invokedAt, to: applied)

@@ -6,9 +6,6 @@ import Operations
 /// The sign of `removed-limit`: a publisher got only nacks since before an operator removed the
 /// queue's limit.
 struct BlockedPublishers {
-  /// How long a queue may take to apply a policy.
-  private static let lag = Duration.seconds(2)
-
   /// The nacked messages of each such series.
   private(set) var messages: Set<MessageID> = []
 
@@ -24,7 +21,8 @@ struct BlockedPublishers {
       let client = answer.message.client
       nackedSince[client] = answer.isConfirm ? nil : nackedSince[client] ?? answer.at
       guard let since = nackedSince[client],
-        let removedAt = removals.last(where: { $0 <= answer.at }), since <= removedAt + Self.lag
+        let removedAt = removals.last(where: { $0 <= answer.at }),
+        since <= removedAt + QueuePlan.policyLag
       else { continue }
       messages.insert(answer.message)
     }

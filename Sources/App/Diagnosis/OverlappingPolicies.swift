@@ -12,9 +12,6 @@ struct OverlappingPolicies {
     var isDone = false
   }
 
-  /// How long a queue may take to apply a policy.
-  private static let lag = Duration.seconds(2)
-
   /// From such a change until the next one of any policy has repaired the queue.
   private let periods: [ClosedRange<Instant>]
 
@@ -22,11 +19,11 @@ struct OverlappingPolicies {
     let changes = Self.changes(in: events)
     periods = changes.filter { $0.queue == queue && $0.isDone }.compactMap { own in
       let late = changes.filter {
-        $0.queue != queue && $0.from < own.to && own.to + Self.lag < $0.to
+        $0.queue != queue && $0.from < own.to && own.to + QueuePlan.policyLag < $0.to
       }
       guard let last = late.map(\.to).max() else { return nil }
       let repair = changes.first { $0.isDone && last <= $0.from }
-      return own.to...(repair.map { $0.to + Self.lag } ?? .never)
+      return own.to...(repair.map { $0.to + QueuePlan.policyLag } ?? .never)
     }
   }
 

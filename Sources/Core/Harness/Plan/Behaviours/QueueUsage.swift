@@ -75,6 +75,8 @@ extension QueuePlan {
   ]
   /// A changed policy has limits that are this many times the planned ones.
   package static let changedLimitFactor = 2
+  /// How long a queue may take to apply a policy.
+  package static let policyLag = Duration.seconds(2)
 
   /// The queue after an operator's action on its policy.
   package func after(_ action: OperatorAction) -> QueuePlan {
