@@ -236,6 +236,31 @@ import Testing
     #expect(bugs == [["resubscribe"], []])
   }
 
+  @Test(arguments: [
+    ("{stop,normal,_}", "terminating-follower"), ("{keep_state,_,[]}", "terminating-follower"),
+    ("{next_state,leader,_}", nil),
+  ])
+  func aTerminatingFollowerMatchesOnlyByTheResultsThatWereSeen(result: String, bug: String?) throws
+  {
+    let site = "ra_server_proc:terminating_follower/3"
+    let crash = try report("error: no case clause matching \(result) in function  \(site)")
+    let match = KnownMatch(finding(at: site), version: "4.3.6") { condition in
+      if case .crashReason(let text) = condition { crash.hasInReason(text) } else { true }
+    }
+    #expect(match.bugs.map(\.scenario) == [bug].compactMap(\.self))
+  }
+
+  @Test(arguments: [false, true])
+  func aMirrorThatCannotStartMatchesOnlyAfterItsQueueRestarted(hasRestarted: Bool) {
+    let crash = finding(at: "rabbit_mirror_queue_slave:init_it_in_mnesia/4", in: .mirrored)
+    let match = KnownMatch(crash, version: "3.13.7") { _ in
+      true
+    } explains: {
+      hasRestarted && $0.signs == [.logged("Restarting crashed queue")]
+    }
+    #expect(match.bugs.map(\.scenario) == (hasRestarted ? ["restart-beside-mirror"] : []))
+  }
+
   private func result(_ findings: TrialFinding...) -> DraftResult {
     var result = DraftResult()
     result.findings = findings

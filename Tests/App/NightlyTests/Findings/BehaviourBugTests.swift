@@ -37,12 +37,7 @@ import Testing
       receipts.last {
         publishers.contains($0.message.client) == isTransactional && confirmed.contains($0.message)
       })
-    run.history.events.removeAll { timed in
-      if case .settled(let settled) = timed.event {
-        return settled.session == lost.session && settled.tag == lost.tag
-      }
-      return timed.event.anyReceipt == lost
-    }
+    run.removeDeliveries(of: [lost.message])
   }
 
   private func publishes(in run: EditedRun) -> [OperationID: MessageID] {

@@ -5,6 +5,7 @@ import Operations
 import Planning
 import Scenarios
 
+@testable import Diagnosis
 @testable import Execution
 
 /// A simulated run whose history a test edits, and which is then judged as one of RabbitMQ.
@@ -61,6 +62,18 @@ struct EditedRun {
       return timed
     }
     return messages.count
+  }
+
+  mutating func removeDeliveries(of messages: Set<MessageID>) {
+    let tags = Set(
+      history.events.compactMap(\.event.anyReceipt).filter { messages.contains($0.message) }
+        .map { [UInt64($0.session.rawValue), $0.tag] })
+    history.events.removeAll { timed in
+      if case .settled(let settled) = timed.event {
+        return tags.contains([UInt64(settled.session.rawValue), settled.tag])
+      }
+      return timed.event.anyReceipt.map { messages.contains($0.message) } == true
+    }
   }
 
   mutating func addOutage(_ state: HostOutage.State, _ seconds: ClosedRange<Int>) {

@@ -29,4 +29,32 @@ import Testing
     let sign = OverlappingPolicies(of: QueueID(0), in: events.sorted { $0.at < $1.at })
     #expect(sign.explain([drop]) == isExplained)
   }
+
+  /// The limit is removed at 10 s. One publisher loses every commit from the given second on.
+  @Test(arguments: [(10, true, true), (10, false, false), (15, true, false), (5, true, false)])
+  func onlyCommitsThatAreLostSinceALimitWasRemovedCanHaveBeenRejected(
+    second: Int, keepsRemovedLimits: Bool, isExplained: Bool
+  ) throws {
+    let settings = "transactional-publishers: 1, reject-publish: 100000"
+    var run = try EditedRun(
+      .quorum, "workload: {name: combined, set: {\(settings)}}\ntail: 20s\nsteps: []")
+    let queue = QueueID(0)
+    let publisher = try #require(run.plan.transactionalPublishers(of: queue).first)
+    let start = run.time(second)
+    let lost = Set(
+      PublishAnswer.all(of: queue, in: run.history.events)
+        .filter { $0.isConfirm && $0.message.client == publisher && $0.at >= start }
+        .map(\.message))
+    try #require(!lost.isEmpty)
+    run.removeDeliveries(of: lost)
+    let place = try #require(run.history.events.firstIndex { $0.at >= run.time(10) })
+    let removal = [ChurnOperation.Stage.invoke, .ok].map {
+      let event = BrokerEvent(.removePolicy, number: 0, stage: $0, on: NodeID(1), of: queue)
+      return TimedEvent(at: run.time(10), .broker(event))
+    }
+    run.history.events.insert(contentsOf: removal, at: place)
+    let commits = RejectedCommits(
+      history: run.history, plan: run.plan, keepsRemovedLimits: keepsRemovedLimits)
+    #expect(commits.explain(lost, in: queue) == isExplained)
+  }
 }
