@@ -56,6 +56,11 @@ extension BugEvidence {
     .explain(queue.finding(.progress)?.witnesses ?? [])
   }
 
+  func starvesSinceRequeues(_ queue: QueueResult) -> Bool {
+    plan.consumerTimeouts[queue.description.id] != nil
+      && LastRequeues(in: events).explain(queue.finding(.progress)?.witnesses ?? [])
+  }
+
   /// A dead-letter queue shows what happened in its source.
   func hasStaleSettlements(_ queue: QueueResult) -> Bool {
     let own = queue.description.id

@@ -268,6 +268,7 @@ final class BugEvidence {
       return hasSilentSubscriptions(queue) {
         traces?[queue.description.name]?.hasReplica(on: $0) == false
       }
+    case .starvedSinceRequeue: return starvesSinceRequeues(queue)
     case .uncancelledAtDelete: return !uncancelledConsumers(of: queue).sessions.isEmpty
     case .starvedSinceDelete:
       return uncancelledConsumers(of: queue).explain(queue.finding(.progress)?.witnesses ?? [])

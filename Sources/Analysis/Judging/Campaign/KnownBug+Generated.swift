@@ -237,6 +237,13 @@ extension KnownBug {
       links: [], versions: "seen on 3.13.7 and 4.3.6", isCauseConfirmed: false,
       cause: "A channel that is closing still passes on the deliveries of its queues.",
       symptoms: [.deliveryProtocol], signs: [.deliveryAfterClose]),
+    KnownBug(
+      scenario: "requeue-after-timeout",
+      title: "A consumer starves if it requeues messages that timed out during a partition",
+      links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: false,
+      cause: "The requeue ends the consumer's timeout, but does not put it in the service queue.",
+      symptoms: [.progress], conditions: [.nodeFailure, .stall([.starvedConsumer])],
+      signs: [.state(.unservedConsumer), .starvedSinceRequeue]),
     duringDelete("publishes to", at: "rabbit_channel:deliver_to_queues", "{shutdown,delete}"),
     duringDelete("consumes from", at: "rabbit_quorum_queue:consume", "{badmatch,{error,"),
     KnownBug(

@@ -165,6 +165,8 @@ package struct KnownBug: Hashable, Sendable {
     /// Each undrained message can have gone to a consumer without a local replica, which received
     /// nothing from a failure until its cancel.
     case cancelledAfterSilence
+    /// The queue has a consumer timeout, and each starved consumer's last settlement was a requeue.
+    case starvedSinceRequeue
     /// The last delete of the queue did not cancel a consumer.
     case uncancelledAtDelete
     /// It cancelled none of the starved consumers.
@@ -211,6 +213,8 @@ package struct KnownBug: Hashable, Sendable {
     case forgottenConsumer = "forgotten-consumer"
     /// The queue delivers to a consumer whose tag its channel does not know.
     case unknownConsumer = "unknown-consumer"
+    /// A consumer is up and has credit, but the queue does not list it among those to serve.
+    case unservedConsumer = "unserved-consumer"
     /// The leader waits for a replica to accept a snapshot.
     case pendingSnapshot = "pending-snapshot"
     /// A replica's log ends with entries of an earlier term, which it has not applied.

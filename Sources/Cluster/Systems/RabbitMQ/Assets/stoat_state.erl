@@ -186,6 +186,7 @@ signs(Q, Parts, AllChannels) ->
         {"unknown-consumer", [Tag || {Tag, Pid} <- Served, lacks_tag(Tag, kept(Q, Pid))] =/= []},
         {"no-active-consumer", [Fifo || Fifo <- records(rabbit_fifo, Leaders), tuple_size(Fifo) >= 15,
                                       element(10, Fifo) =:= #{}, element(15, Fifo) =/= []] =/= []},
+        {"unserved-consumer", lists:any(fun has_unserved_consumer/1, records(rabbit_fifo, Leaders))},
         {"pending-snapshot", find(fun is_awaiting_snapshot/1, Leaders) =/= []},
         {"outdated-tail", find(fun has_outdated_tail/1, Parts) =/= []},
         {"stream-election", [S || S <- Streams, element(3, S) > 1] =/= []},
@@ -220,6 +221,14 @@ known_members(Channel) ->
 %% An entry of a channel's pending commands.
 is_settlement({undefined, {Kind, _, [_ | _]}}) -> lists:member(Kind, [settle, return, discard]);
 is_settlement(_) -> false.
+
+%% The places are those of 4.3: the consumers, the service queue, and a consumer's status and credit.
+has_unserved_consumer(Fifo) ->
+    try
+        [Key || {Key, C} <- maps:to_list(element(10, Fifo)), element(3, C) =:= up, element(6, C) > 0,
+                not priority_queue:member(Key, element(11, Fifo))] =/= []
+    catch _:_ -> false
+    end.
 
 is_awaiting_snapshot(#{status := Status}) when element(1, Status) =:= sending_snapshot -> true;
 is_awaiting_snapshot(_) -> false.
