@@ -90,9 +90,13 @@ extension BugEvidence {
   }
 
   func hasSilentSubscriptions(_ queue: QueueResult, isExposed: (NodeID) -> Bool) -> Bool {
-    SilentSubscriptions(
-      of: queue.description.id, in: events, under: lossyPeriods(of: queue), isExposed: isExposed
-    ).explain(queue)
+    let silent = SilentSubscriptions(
+      of: queue.description.id, in: events, under: lossyPeriods(of: queue), isExposed: isExposed)
+    return remainder(of: queue).consists(of: silent.messages)
+  }
+
+  func hasSkippedDeliveries(_ queue: QueueResult) -> Bool {
+    remainder(of: queue).consists(of: Resubscriptions(of: queue.description.id, in: events).skipped)
   }
 
   /// How many consumers a quorum queue can have had at once. One that is cancelled stays until it
@@ -181,12 +185,17 @@ extension BugEvidence {
       .explain(queue.finding(.queueLimits)?.witnesses ?? [])
   }
 
-  func hasRejectedCommits(_ queue: QueueResult, lost: Set<MessageID>) -> Bool {
+  func hasRejectedCommits(_ queue: QueueResult, lost: Set<MessageID>, coversStalls: Bool = false)
+    -> Bool
+  {
     guard let wholeHistory, !lost.isEmpty else { return false }
     let version = run.identity.systemVersion
+    let maintenance = maintenanceOfLeader(of: queue, at: .never)
     let commits = RejectedCommits(
       history: wholeHistory, plan: plan,
-      keepsRemovedLimits: KnownBug.named("removed-limit", on: version)?.affects(version) == true)
+      isDown: { OperatorOutages.outlastMaintenance([$0], log: maintenance) },
+      keepsRemovedLimits: KnownBug.named("removed-limit", on: version)?.affects(version) == true,
+      coversStalls: coversStalls)
     let traced = (try? directory.readTraces(of: plan)).map { traces in
       commits.rejected(in: queue, lost: lost) {
         LossLocator(traces).locate($0, in: queue.description.name)
@@ -232,17 +241,44 @@ extension BugEvidence {
     return !stalls.isEmpty && stalls.allSatisfy { deletes.explain(stall: $0, in: events) }
   }
 
+  /// Such a queue recovers only when it is deleted, which can cause errors of its own.
+  func isLeaderlessSinceDeclare(_ queue: QueueResult) -> Bool {
+    let (id, name) = (queue.description.id, queue.description.name)
+    let outages = OperatorOutages.interruptedDeclares(
+      of: id, in: events,
+      log: log.filter { $0.line.contains("queue '\(name)' in vhost") }.map { ($0.at, $0.line) })
+    let failures = queue.clientFailures
+    let others = failures.filter { failure in !outages.contains { $0.contains(failure.to) } }
+    let deletes = deleteErrors(of: [id])
+    return others.count < failures.count
+      && others.allSatisfy { deletes.explain($0, on: node(of: $0), of: name) }
+  }
+
   func isDownSinceMaintenance(_ queue: QueueResult) -> Bool {
-    let won = "queue '\(queue.description.name)' in vhost"
-    let failures = queue.deciding.filter { $0 != .cleanLogs && queue.violates($0) }
-      .flatMap { queue.finding($0)?.witnesses ?? [] }
-    let first = failures.map(\.to).min() ?? .always
-    let election = log.last {
-      $0.at <= first && $0.line.contains(won) && $0.line.contains("-> leader in term")
-    }
-    guard let leader = election?.node else { return false }
+    let failures = queue.clientFailures.map(\.to)
     return OperatorOutages.outlastMaintenance(
-      failures.map(\.to), log: log.filter { $0.node == leader }.map { ($0.at, $0.line) })
+      failures, log: maintenanceOfLeader(of: queue, at: failures.min() ?? .always))
+  }
+
+  /// What the node that led a queue at that time has logged about maintenance and boots since its
+  /// election.
+  private func maintenanceOfLeader(of queue: QueueResult, at time: Instant) -> [(Instant, String)] {
+    let won = "queue '\(queue.description.name)' in vhost"
+    let election = log.last {
+      $0.at <= time && $0.line.contains(won) && $0.line.contains("-> leader in term")
+    }
+    guard let election else { return [] }
+    return log.filter {
+      $0.node == election.node && $0.at >= election.at
+        && ($0.line.contains("maintenance") || $0.line.contains("Server startup complete"))
+    }.map { ($0.at, $0.line) }
+  }
+}
+
+extension QueueResult {
+  /// The witnesses of the deciding violations, except those in logs.
+  fileprivate var clientFailures: [Witness] {
+    deciding.filter { $0 != .cleanLogs && violates($0) }.flatMap { finding($0)?.witnesses ?? [] }
   }
 }
 

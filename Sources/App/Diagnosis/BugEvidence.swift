@@ -155,6 +155,15 @@ final class BugEvidence {
     return allowed
   }
 
+  func remainder(of queue: QueueResult) -> Remainder {
+    let id = queue.description.id
+    var left = Remainder(candidates: queue.undrainedMessages, count: history?.leftOver[id])
+    if plan.queues.contains(where: { $0.id == id && $0.dropPolicy.deliveryLimit != nil }) {
+      left.droppable = Set(wholeHistory?.events.compactMap(\.event.anyReceipt?.message) ?? [])
+    }
+    return left
+  }
+
   /// Whether one of these queues is not linearizable for another reason than its losses.
   func hasReordering(in names: [String]) -> Bool {
     queues.contains { queue in
@@ -250,6 +259,8 @@ final class BugEvidence {
   ) -> Bool {
     switch sign {
     case .rejectedCommits: return hasRejectedCommits(queue, lost: lost)
+    case .idleAfterRejectedCommits:
+      return queue.violates(.progress) && hasRejectedCommits(queue, lost: lost, coversStalls: true)
     case .mixedSettlements: return hasMixedSettlements(queue)
     case .errorsDuringDelete: return failsOnlyDuringDeletes(queue)
     case .resubscribedWithDeliveries: return failsOnlyAtResubscriptions(queue)
@@ -268,6 +279,7 @@ final class BugEvidence {
       return hasSilentSubscriptions(queue) {
         traces?[queue.description.name]?.hasReplica(on: $0) == false
       }
+    case .skippedAfterLateDelivery: return hasSkippedDeliveries(queue)
     case .starvedSinceRequeue: return starvesSinceRequeues(queue)
     case .uncancelledAtDelete: return !uncancelledConsumers(of: queue).sessions.isEmpty
     case .starvedSinceDelete:
@@ -283,6 +295,7 @@ final class BugEvidence {
     case .overfullRestart: return hasOverfullRestart(queue)
     case .settledAfterRelease: return hasSettlementsAfterRelease(queue)
     case .reversedBatches: return hasReversedBatches(queue)
+    case .leaderlessSinceDeclare: return isLeaderlessSinceDeclare(queue)
     case .downSinceMaintenance: return isDownSinceMaintenance(queue)
     // Listed, so that the compiler reports a new sign without a check.
     case .divergentCommands, .divergenceAtFailure, .outdatedAck, .disputedMessages,

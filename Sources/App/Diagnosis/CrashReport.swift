@@ -76,6 +76,8 @@ package struct CrashReport: Hashable, Sendable {
     queues.contains(queue) || churned.contains(queue)
   }
 
+  var isOfChannel: Bool { crash.isOfChannel }
+
   func hasInReason(_ text: String) -> Bool { wholeReason?.contains(text) == true }
 
   package func isAt(_ site: String) -> Bool { crash.raisingFunction == site }
@@ -92,11 +94,12 @@ package struct CrashReport: Hashable, Sendable {
       && !frame.hasPrefix("rabbit_fifo")
   }
 
-  /// Erlang prints a frame as `{module,function,arity,[…]}` or `module:function/arity`.
+  /// Erlang prints a frame as `{module,function,arity,[…]}` or `module:function/arity`. A
+  /// shortened entry may keep only the beginning of the first form.
   private static func brokerFrames(in text: Substring) -> [String] {
     let frames =
       #/
-      \{(\w+),\s*([\w'\/-]+),\s*(\d+),\s*\[\{file
+      \{(\w+),\s*([\w'\/-]+),\s*(\d+),\s*(?:\[\{file|…)
       | ,\s*\[\{(\w+),\s*(\w+),\s*\[
       | (?:matching|function|from|in)\s+(\w+):('[^']+'|\w+)(?:\/(\d+))?
       /#

@@ -20,10 +20,16 @@ package struct FindingCause: Sendable {
     let bare = signature.withoutCrashSite
     let isOfCluster = [Guarantee.clusterRecovers, .cleanLogs].map(\.rawValue)
       .contains(signature.guarantee)
-    let causes = run.findings.filter { cause in
+    let related = run.findings.filter { cause in
       cause.signatures.contains { $0.withoutCrashSite == bare }
         || isOfCluster && cause.signatures.contains { $0.guarantee == signature.guarantee }
     }
+    let own = related.filter {
+      $0.signature.queueType == signature.queueType
+        && !($0.isOnlyCrash && $0.crash?.isOfChannel == true)
+    }
+    let isOwnCrash = signature.guarantee == Guarantee.cleanLogs.rawValue && !run.requiresCleanLogs
+    let causes = isOwnCrash && !own.isEmpty ? own : related
     // The simulator knows the cause of each loss, and reports one that its faults did not cause.
     let hasUnexplainedLoss = run.findings.flatMap(\.signatures).contains {
       $0.guarantee == SimulatorViolation.unexplainedLoss

@@ -2,7 +2,7 @@ import Environment
 import Harness
 import Operations
 
-/// The periods in which an operator's action left a quorum queue without a running member.
+/// The periods in which an operator's action left a quorum queue without a leader.
 enum OperatorOutages {
   /// Allows for errors in flight, and for the clock of a log.
   private static let aftermath = Duration.seconds(2)
@@ -24,6 +24,27 @@ enum OperatorOutages {
       }
     }
     return periods
+  }
+
+  /// From a node's start of a missing member until the queue's next election, if it had none since
+  /// a declaration without an answer. `log` has the queue's lines.
+  static func interruptedDeclares(
+    of queue: QueueID, in events: [TimedEvent], log: [(at: Instant, line: String)]
+  ) -> [ClosedRange<Instant>] {
+    var invokedAt = Instant.never
+    return events.compactMap { timed in
+      guard case .broker(let seen) = timed.event, seen.queue == queue,
+        case .churn(let operation)? = seen.evidence, operation.byOperator?.action == .declare
+      else { return nil }
+      if operation.stage == .invoke { invokedAt = timed.at }
+      guard operation.stage == .info else { return nil }
+      let later = log.drop { $0.at < invokedAt }
+      let election = later.first { $0.line.contains("-> leader in term") }?.at ?? .never
+      guard let start = later.first(where: { $0.line.contains("was not found on this node") }),
+        start.at < election
+      else { return nil }
+      return start.at...election
+    }
   }
 
   /// Whether all failures lie between the start of a node's maintenance and the end of its next

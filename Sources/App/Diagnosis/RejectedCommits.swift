@@ -8,12 +8,19 @@ import Workloads
 /// The sign of `commit-after-reject`: the lost messages of a quorum queue were committed in
 /// transactions, and their channels could have rejected them.
 struct RejectedCommits {
-  private static let guarantees: [Guarantee] = [.atLeastOnce, .linearizableBag]
-
   let history: History
   let plan: TestPlan
+  /// Whether `revive-skips-leader` kept the queue down at that time, so that channels rejected all.
+  var isDown: (Instant) -> Bool = { _ in false }
   /// Whether the version has the bug `removed-limit`.
   var keepsRemovedLimits = false
+  /// Whether the nacks must also leave no stall. Lost messages can count as waiting ones.
+  var coversStalls = false
+
+  private var guarantees: [Guarantee] {
+    [.atLeastOnce, .linearizableBag]
+      + (coversStalls ? [.progress, .eventualDrain, .noOrphans] : [])
+  }
 
   /// Whether nacks in place of the commits would leave no loss, and would have been correct, or
   /// those of a channel that missed its queue's status in one of the `failures`, or that stayed
@@ -31,9 +38,9 @@ struct RejectedCommits {
     var missed = MissedStatuses(of: queue, in: events, after: failures).messages
     if keepsRemovedLimits { missed.formUnion(BlockedPublishers(of: queue, in: events).messages) }
     return result.finding(.queueLimits)?.witnesses.allSatisfy {
-      $0.message.map(missed.contains) == true
+      $0.message.map(missed.contains) == true || isDown($0.to)
     } == true
-      && !Self.guarantees.contains { result.violates($0) && isChecked($0, in: result) }
+      && !guarantees.contains { result.violates($0) && isChecked($0, in: result) }
   }
 
   /// A purge accounts for a number of messages, so it can be taken for the cause of rejected ones,
@@ -71,7 +78,9 @@ struct RejectedCommits {
         if case .publish(let id) = call.action { isLost[call.operation] = lost.contains(id) }
       case .written(var write) where isLost[write.operation] != nil:
         if isLost[write.operation] == true {
-          guard canBeFull || !registered.contains(write.session) else { return nil }
+          guard canBeFull || !registered.contains(write.session) || isDown(timed.at) else {
+            return nil
+          }
           write.sequence = sequences[write.session, default: 0] + 1
           sequences[write.session] = write.sequence
           timed.event = .written(write)

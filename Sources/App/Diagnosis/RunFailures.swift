@@ -8,6 +8,8 @@ package struct RunFailures: Sendable {
   package var findings: [TrialFinding] = []
   /// The losses that RabbitMQ documents for the queue type under faults.
   package var documented: [FindingSignature] = []
+  /// If not, only a crash of a queue's own process violates `clean-logs` for that queue.
+  var requiresCleanLogs = true
 
   /// `found` must be for the purpose `search`. `guarantees` are those of the run.
   package init(_ found: RunFindings, among guarantees: [Guarantee]) {
@@ -28,6 +30,7 @@ package struct RunFailures: Sendable {
   /// Matches the findings with the known bugs, if the run's directory has its plan.
   package init(of run: RunResult, in directory: String) {
     self.init(RunFindings(CompareResult(run: run), for: .search), among: run.guarantees)
+    requiresCleanLogs = run.queues.contains { $0.required.contains(.cleanLogs) }
     guard !findings.isEmpty, let plan = try? PlanFile.read(directory) else { return }
     findings = Triage(run, plan: plan, in: directory).apply(to: findings)
   }

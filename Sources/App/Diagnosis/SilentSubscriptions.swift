@@ -18,6 +18,8 @@ struct SilentSubscriptions {
     var nodes: [ClientID: NodeID] = [:]
     var published: [MessageID: Instant] = [:]
     var last: [ClientID: (at: Instant, publishedAt: Instant)] = [:]
+    // When the newest message was published that the queue has delivered.
+    var newest = Instant.zero
     var cancels: [OperationID: ClientID] = [:]
     for timed in events {
       switch timed.event {
@@ -25,13 +27,14 @@ struct SilentSubscriptions {
         (owners[opening.session], nodes[opening.client]) = (opening.client, opening.node)
       case .invoked(let call) where call.queue == queue:
         if case .publish(let message) = call.action { published[message] = timed.at }
-        if case .consume = call.action { last[call.client] = (timed.at, .zero) }
+        if case .consume = call.action { last[call.client] = (timed.at, newest) }
         if call.action == .cancel, nodes[call.client].map(isExposed) == true {
           cancels[call.operation] = call.client
         }
       case .delivered(let delivery) where delivery.queue == queue:
         guard let client = owners[delivery.receipt.session] else { continue }
-        last[client] = (timed.at, published[delivery.receipt.message] ?? .zero)
+        let publishedAt = published[delivery.receipt.message] ?? .zero
+        (last[client], newest) = ((timed.at, publishedAt), max(newest, publishedAt))
       case .completed(let operation, .ok):
         guard let client = cancels.removeValue(forKey: operation), let since = last[client],
           failures.occur(from: since.at, to: timed.at)
@@ -42,11 +45,5 @@ struct SilentSubscriptions {
       default: break
       }
     }
-  }
-
-  /// Whether these are all the messages that the drain left in a queue.
-  func explain(_ queue: QueueResult) -> Bool {
-    let left = queue.undrainedMessages
-    return !left.isEmpty && left.allSatisfy(messages.contains)
   }
 }

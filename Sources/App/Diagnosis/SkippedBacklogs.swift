@@ -14,8 +14,10 @@ struct SkippedBacklogs {
   /// When a message first overtook others.
   private var since: Instant?
   private var cancels: [Instant] = []
+  private let confirmed: Set<MessageID>
 
   init(of queue: QueueID, in events: [TimedEvent]) {
+    confirmed = Set(PublishAnswer.all(of: queue, in: events).filter(\.isConfirm).map(\.message))
     var published: [MessageID: Instant] = [:]
     var deliveries: [(receipt: Receipt, at: Instant)] = []
     for timed in events {
@@ -49,7 +51,7 @@ struct SkippedBacklogs {
   /// lost count of what it delivered, and any redelivery may lack its flag.
   ///
   /// `crash` is when an assertion of the queue or a mirror first failed. If that followed a cancel,
-  /// the queue's processes go on crashing and restarting. That reorders messages, nacks publishes
+  /// the queue's processes go on crashing and restarting. That reorders messages, rejects publishes
   /// and closes channels, but explains no loss.
   func explain(_ queue: QueueResult, crashedAt crash: Instant?) -> Bool {
     let broken = crash.flatMap { crash in
@@ -63,7 +65,7 @@ struct SkippedBacklogs {
         case .channelOrder, .linearizableFIFO:
           return isBroken || witness.message.map(messages.contains) == true
         case .flaggedRedelivery, .noInternalErrors: return first <= witness.to
-        case .queueLimits: return isBroken && witness.text.contains("was nacked at")
+        case .queueLimits: return isBroken && witness.message.map(confirmed.contains) == false
         default: return guarantee == .cleanLogs
         }
       }

@@ -288,6 +288,7 @@ package struct Triage {
     case .fewMembers: return queues.contains { (1...2).contains($0.groupSize) }
     case .behaviours: return queues.contains { $0.usage != nil }
     case .transactions: return queues.contains { !plan.transactionalPublishers(of: $0.id).isEmpty }
+    case .priorities: return queues.contains { $0.usage?.marks.priorities ?? 0 > 1 }
     case .resubscriptions:
       return (queues + sources).contains {
         $0.usage?.behaviours.contains { ["resubscriptions", "cancels"].contains($0.name) } == true

@@ -51,6 +51,16 @@ import Testing
       try #require(DoubtAdvice(failed)).cause.hasPrefix("The same queue violated exclusive-hold"))
   }
 
+  @Test(arguments: [false, true])
+  func aChannelsCrashIsBlamedOnlyIfTheQueueViolatedNothing(hasViolation: Bool) throws {
+    let line =
+      "crash-report: crasher: initial call: rabbit_channel:init/1 exception exit: {{badkey,1},"
+      + "[{rabbit_channel,consumer_monitor,2,[{file,\"x.erl\"}]}]}"
+    var open = result(isDrained: false, [(90, BrokerEvent(kind: .logged, detail: line))])
+    if hasViolation { open.run.queues[0].claimed = [.exclusiveHold] }
+    #expect(try #require(DoubtAdvice(open)).cause.contains("consumer_monitor") == !hasViolation)
+  }
+
   @Test func aCrashIsNamedWithItsKnownSite() throws {
     let crash = BrokerEvent(kind: .logged, node: NodeID(3), detail: Self.mirrorCrash)
     let open = result(isDrained: false, [(50, crash)])

@@ -45,6 +45,10 @@ import Testing
       "error: {bad_return,{wait,#{a => 1, … in function  gen_statem:loop/11", "ra_server_proc",
       "{bad_return,{wait,#{_}}}"
     ),
+    (
+      "exit: {{badkey,3}, [{erlang,map_get, [3, #{4 => … {rabbit_variable_queue,ack,2, … in "
+        + "function  gen_server2:terminate/3", "rabbit_variable_queue:ack/2", "{badkey,3}"
+    ),
     ("exit: {a,b,c,d,{e}} in function  ra:go/1", "ra:go/1", "{a,b,c,_}"),
   ])
   func aCrashIsNamedByItsInnermostBrokerFrame(error: String, frame: String, reason: String) throws {
@@ -259,6 +263,13 @@ import Testing
       hasRestarted && $0.signs == [.logged("Restarting crashed queue")]
     }
     #expect(match.bugs.map(\.scenario) == (hasRestarted ? ["restart-beside-mirror"] : []))
+  }
+
+  @Test(arguments: [false, true])
+  func aMirrorThatIsDeeperThanItsLeaderMatchesOnlyWithPriorities(hasPriorities: Bool) {
+    let crash = finding(at: "rabbit_mirror_queue_slave:set_delta/2", in: .mirrored)
+    let match = KnownMatch(crash, version: "3.13.7") { $0 != .priorities || hasPriorities }
+    #expect(match.isComplete == hasPriorities)
   }
 
   private func result(_ findings: TrialFinding...) -> DraftResult {

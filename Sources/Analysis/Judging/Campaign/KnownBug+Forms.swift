@@ -171,6 +171,16 @@ extension KnownBug {
       conditions: [.crashReason("no case clause matching " + result)])
   }
 
+  static func commitAfterReject(_ symptoms: [Guarantee], sign: Sign) -> KnownBug {
+    KnownBug(
+      scenario: "commit-after-reject",
+      title: "A transaction commits although a quorum queue has rejected its messages",
+      links: ["\(server)/issues/8966"], versions: "seen on 3.13.7, 4.2.5 and 4.3.6",
+      isCauseConfirmed: false,
+      cause: "The channel overwrites the failure of the transaction before it answers the commit.",
+      symptoms: symptoms, conditions: [.transactions], signs: [sign])
+  }
+
   static func deliveryAfterCancel(_ type: QueueKind) -> KnownBug {
     KnownBug(
       scenario: "delivery-after-cancel", queueType: type,

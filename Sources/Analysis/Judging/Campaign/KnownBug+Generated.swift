@@ -9,13 +9,8 @@ extension KnownBug {
     + concurrentPolicies + terminatingFollowers
 
   private static let entries = [
-    KnownBug(
-      scenario: "commit-after-reject",
-      title: "A transaction commits although a quorum queue has rejected its messages",
-      links: ["\(server)/issues/8966"], versions: "seen on 3.13.7, 4.2.5 and 4.3.6",
-      isCauseConfirmed: false,
-      cause: "The channel overwrites the failure of the transaction before it answers the commit.",
-      symptoms: [.atLeastOnce], conditions: [.transactions], signs: [.rejectedCommits]),
+    commitAfterReject([.atLeastOnce], sign: .rejectedCommits),
+    commitAfterReject([.atLeastOnce, .progress], sign: .idleAfterRejectedCommits),
     KnownBug(
       scenario: "revive-skips-leader",
       title: "A quorum queue with one or two members stays down after maintenance mode",
@@ -197,6 +192,13 @@ extension KnownBug {
       cause: "Inferred from logs: its record lists two processes on the mirror's node.",
       symptoms: [.cleanLogs], crashSite: "rabbit_mirror_queue_slave:init_it_in_mnesia",
       conditions: [.crashReason("case_clause")], signs: [.logged("Restarting crashed queue")]),
+    KnownBug(
+      scenario: "new-priority-mirror", queueType: .mirrored,
+      title: "A new mirror of a priority queue crashes if messages are delivered while it joins",
+      links: [], versions: "seen on 3.13.7", fixedIn: [4, 0], isCauseConfirmed: false,
+      cause: "Inferred from the source: it assumes that the messages that it lacks leave first.",
+      symptoms: [.cleanLogs], crashSite: "rabbit_mirror_queue_slave:set_delta",
+      conditions: [.priorities, .queueRestart, .crashReason("{badmatch,false}")]),
     deliveryAfterCancel(.plain), deliveryAfterCancel(.mirrored),
     KnownBug(
       scenario: "cancelled-consumer",
@@ -237,6 +239,29 @@ extension KnownBug {
       links: [], versions: "seen on 3.13.7 and 4.3.6", isCauseConfirmed: false,
       cause: "A channel that is closing still passes on the deliveries of its queues.",
       symptoms: [.deliveryProtocol], signs: [.deliveryAfterClose]),
+    KnownBug(
+      scenario: "resent-settlement",
+      title: "A late delivery to a cancelled consumer hides the first ones to its successor",
+      links: [], versions: "seen on 3.13.7", isCauseConfirmed: false,
+      cause: "A new consumer with the same tag numbers its deliveries from 0 again.",
+      symptoms: [.eventualDrain, .noOrphans], conditions: [.nodeFailure, .resubscriptions],
+      signs: [.state(.firstDeliveryUnacked), .skippedAfterLateDelivery]),
+    KnownBug(
+      scenario: "interrupted-declare",
+      title: "A quorum queue never elects a leader if its nodes fail while it is declared",
+      links: ["\(server)/commit/624ee9033d"], versions: "seen on 3.13.7; fixed in 4.3.0",
+      fixedIn: [4, 3], isCauseConfirmed: false,
+      cause: "The nodes start its missing members as new ones, but none of them calls an election.",
+      symptoms: [.noInternalErrors, .progress, .eventualDrain],
+      conditions: [.redeclares], signs: [.leaderlessSinceDeclare]),
+    KnownBug(
+      scenario: "interrupted-declare",
+      title: "A quorum queue never elects a leader if its nodes fail while it is declared",
+      links: ["\(server)/commit/624ee9033d"], versions: "seen on 3.13.7", fixedIn: [4, 1],
+      isCauseConfirmed: false,
+      cause: "Before 4.1, each attempt to consume from it also crashes a channel.",
+      symptoms: [.cleanLogs], crashSite: "rabbit_quorum_queue:consume",
+      conditions: [.redeclares, .crashReason("timeout")], signs: [.leaderlessSinceDeclare]),
     KnownBug(
       scenario: "requeue-after-timeout",
       title: "A consumer starves if it requeues messages that timed out during a partition",

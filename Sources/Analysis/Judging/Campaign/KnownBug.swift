@@ -28,6 +28,8 @@ package struct KnownBug: Hashable, Sendable {
     case behaviours
     /// It had publishers that use transactions, or an operator who deletes and declares it.
     case transactions, redeclares
+    /// Its messages have several priorities.
+    case priorities
     /// Its consumers cancel, and subscribe again under the same tag.
     case resubscriptions
     /// `progress` was violated in one of these ways.
@@ -124,6 +126,8 @@ package struct KnownBug: Hashable, Sendable {
     case missedRoutes(RouteTrait)
     /// Each lost message was committed in a transaction when a nack would have been correct.
     case rejectedCommits
+    /// Besides, consumers seem to stall only because those messages count as waiting.
+    case idleAfterRejectedCommits
     /// Settlements of deliveries from two masters account for each stall and each unacked message.
     case mixedSettlements
     /// Each internal error answered a request during a delete, and nothing else failed.
@@ -134,6 +138,8 @@ package struct KnownBug: Hashable, Sendable {
     case stalledSinceDelete
     /// The queue failed only from the maintenance of its leader's node until that node's next boot.
     case downSinceMaintenance
+    /// It failed only between a start without any member's files and its next election.
+    case leaderlessSinceDeclare
     /// Each message that was repeated, late or left unacked met a resubscription.
     case resubscribedWithDeliveries
     /// Each message that was out of order came in one batch with those that overtook it, after a
@@ -165,6 +171,9 @@ package struct KnownBug: Hashable, Sendable {
     /// Each undrained message can have gone to a consumer without a local replica, which received
     /// nothing from a failure until its cancel.
     case cancelledAfterSilence
+    /// Each undrained message was published during a subscription that began with a delivery of
+    /// the former one.
+    case skippedAfterLateDelivery
     /// The queue has a consumer timeout, and each starved consumer's last settlement was a requeue.
     case starvedSinceRequeue
     /// The last delete of the queue did not cancel a consumer.

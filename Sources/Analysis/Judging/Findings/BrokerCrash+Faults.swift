@@ -35,7 +35,7 @@ extension BrokerCrash {
     "rabbit_quorum_queue", "rabbit_stream_coordinator", "rabbit_stream_queue",
   ]
 
-  private var isOfChannel: Bool { process.hasPrefix("rabbit_channel:") }
+  package var isOfChannel: Bool { process.hasPrefix("rabbit_channel:") }
 
   /// Whether an effect that can cause this crash reached its node in time. `record` is its log
   /// entry.

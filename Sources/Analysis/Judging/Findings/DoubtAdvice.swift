@@ -47,8 +47,11 @@ package struct DoubtAdvice: Hashable, Sendable {
     {
       return direct
     }
+    // The crash of a process that belongs to no queue says less than a queue's own violation.
+    let crashes = run.unexplainedCrashes
     let causes = [
-      unplannedFailure(in: run), crash(behind: doubt, in: run), violation(behind: doubt, in: run),
+      unplannedFailure(in: run), crash(behind: doubt, among: crashes.filter { $0.kind != nil }),
+      violation(behind: doubt, in: run), crash(behind: doubt, among: crashes),
     ]
     if let earlier = causes.compactMap(\.self).first {
       if case .undecided(let kind, _, _) = doubt {
@@ -81,8 +84,8 @@ package struct DoubtAdvice: Hashable, Sendable {
       step: Readable.printable("Check \(suspect) at that time, then repeat the run."))
   }
 
-  private static func crash(behind doubt: RunDoubt, in run: RunResult) -> DoubtAdvice? {
-    let crash = run.unexplainedCrashes.first { crash in
+  private static func crash(behind doubt: RunDoubt, among all: [UnexplainedCrash]) -> DoubtAdvice? {
+    let crash = all.first { crash in
       guard case .undecided(let kind, _, _) = doubt else { return true }
       return crash.kind ?? kind == kind
     }

@@ -151,7 +151,7 @@ struct SummaryScreen {
   private var footer: [Block] {
     var blocks = summary.allWarnings.map { Block.text("Warning: " + $0) }
     let unused = summary.unusedAcceptances.map { entry in
-      entry.reason + (entry.isExpired(in: summary.night.plan) ? " (expired)" : "")
+      (entry.bug ?? entry.reason) + (entry.isExpired(in: summary.night.plan) ? " (expired)" : "")
     }
     if !unused.isEmpty {
       blocks.append(.text("Accepted, but matching no finding: \(Self.firstFew(unused))"))

@@ -62,7 +62,7 @@ extension LogPattern {
     LogPattern("crash-report", "CRASH REPORT"),
     LogPattern(
       "crash-report", "crasher:", continuedUntil: "ancestors:",
-      keeping: ["in function ", "in call from ra"], namingQueueAfter: "{process_name,"),
+      keeping: ["{rabbit_", "in function ", "in call from ra"], namingQueueAfter: "{process_name,"),
     TerminationNotice.pattern,
     LogPattern("global-hang", "Global hang workaround"),
     LogPattern("partition", "Partial partition detected"),

@@ -68,11 +68,29 @@ import Testing
     #expect(try areRejectedCommits(run) == !losesAnother)
   }
 
+  @Test(arguments: [false, true])
+  func aCommitOfRejectedMessagesExplainsNoMessageThatIsStuck(isStuck: Bool) throws {
+    var run = try run(
+      .quorum, "transactional-publishers: 3, reject-publish: 3, hold: 2s, prefetch: 1")
+    try loseOne(of: &run, isTransactional: true)
+    let lost = Set(try judge(run).finding(.atLeastOnce)?.witnesses.compactMap(\.message) ?? [])
+    if isStuck { run.failDrain(ready: 0, unacked: 1) }
+    var commits = RejectedCommits(history: run.history, plan: run.plan)
+    #expect(commits.explain(lost, in: Self.queue))
+    commits.coversStalls = true
+    #expect(commits.explain(lost, in: Self.queue) == !isStuck)
+  }
+
   @Test(arguments: ["", ", reject-publish: 100000"])
-  func aCommittedMessageThatAQueueWithRoomLosesIsUnexplained(limit: String) throws {
+  func aQueueWithRoomRejectsACommitOnlyWhileItIsDown(limit: String) throws {
     var run = try run(.quorum, "transactional-publishers: 3" + limit)
     try loseOne(of: &run, isTransactional: true)
     #expect(try !areRejectedCommits(run))
+    let lost = Set(try judge(run).finding(.atLeastOnce)?.witnesses.compactMap(\.message) ?? [])
+    let (start, history, plan) = (run.time(1), run.history, run.plan)
+    let downEarlier = RejectedCommits(history: history, plan: plan, isDown: { $0 < start })
+    let downSince = RejectedCommits(history: history, plan: plan, isDown: { $0 >= start })
+    #expect([downEarlier, downSince].map { $0.explain(lost, in: Self.queue) } == [false, true])
   }
 
   /// Another message is missing beside the rejected commit, and the traces say where it went.
@@ -106,14 +124,8 @@ import Testing
   func aMixedAckExplainsOnlyTheUnackedMessagesThatItCovers(leftover: Leftover) throws {
     var run = try run(.mirrored, "multiple-acks: 500, hold: 300ms")
     if leftover == .withLoss { run.lose(at: 15) }
-    for (index, timed) in run.history.events.enumerated() {
-      guard case .broker(var seen) = timed.event, seen.kind == .drained, var counts = seen.emptiness
-      else { continue }
-      counts.queues[0].unacknowledged = leftover == .tooMany ? 1_000 : 1
-      counts.queues[0].ready = leftover == .readyMessage ? 1 : 0
-      (seen.kind, seen.evidence) = (.undrained, .emptiness(counts))
-      run.history.events[index].event = .broker(seen)
-    }
+    run.failDrain(
+      ready: leftover == .readyMessage ? 1 : 0, unacked: leftover == .tooMany ? 1_000 : 1)
     let result = try judge(run)
     try #require(result.violates(.eventualDrain))
     let settlements = MixedSettlements(

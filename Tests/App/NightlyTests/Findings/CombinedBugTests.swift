@@ -208,14 +208,25 @@ import Testing
     let run = try EditedRun(.mirrored, "workload: queue\ntail: 5s\nsteps: []")
     var queue = try run.result().run.queues[0]
     let time = Instant.zero + .seconds(second)
+    let message = MessageID(client: ClientID(1), sequence: 0)
     var finding = Finding(guarantee: guarantee, queue: Self.queue, judgement: .violated)
-    finding.witnesses = [Witness(message: nil, from: time, to: time, text: "was nacked at once")]
+    finding.witnesses = [Witness(message: message, from: time, to: time, text: "")]
     (queue.findings, queue.claimed) = ([finding], [guarantee])
     let cancel = Invocation(
       operation: OperationID(0), client: ClientID(0), queue: Self.queue, action: .cancel)
     let sign = SkippedBacklogs(
       of: Self.queue, in: [TimedEvent(at: .zero + .seconds(20), .invoked(cancel))])
-    #expect(sign.explain(queue, crashedAt: crash.map { .zero + .seconds($0) }) == isExplained)
+    let crashedAt = crash.map { Instant.zero + .seconds($0) }
+    #expect(sign.explain(queue, crashedAt: crashedAt) == isExplained)
+    guard guarantee == .queueLimits else { return }
+    // A confirmed message that is dropped without cause is lost.
+    let publish = Invocation(
+      operation: OperationID(1), client: message.client, queue: Self.queue,
+      action: .publish(message))
+    let events = [
+      Event.invoked(cancel), .invoked(publish), .completed(publish.operation, .ok(.confirmed)),
+    ].map { TimedEvent(at: .zero + .seconds(20), $0) }
+    #expect(!SkippedBacklogs(of: Self.queue, in: events).explain(queue, crashedAt: crashedAt))
   }
 
   @Test func aStallBesideALossNeedsABugThatLoses() {

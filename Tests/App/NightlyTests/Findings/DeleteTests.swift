@@ -9,6 +9,28 @@ import Testing
 
 /// An operator's delete, and the failures that it explains.
 @Suite struct DeleteTests {
+  /// A declaration lasts from 10 s to 20 s, and a node starts a missing member at 30 s.
+  @Test(
+    arguments: [
+      (.info, [5, 50], true), (.ok, [5, 50], false), (.fail, [5, 50], false),
+      (.info, [11, 50], false),
+    ] as [(ChurnOperation.Stage, [Int], Bool)])
+  func onlyADeclarationThatElectedNobodyLeavesItsQueueDown(
+    outcome: ChurnOperation.Stage, elections: [Int], isDown: Bool
+  ) {
+    func time(_ second: Int) -> Instant { .zero + .seconds(second) }
+    let events = [(10, ChurnOperation.Stage.invoke), (20, outcome)].map { second, stage in
+      let event = BrokerEvent(.declare, number: 0, stage: stage, on: NodeID(1), of: QueueID(0))
+      return TimedEvent(at: time(second), .broker(event))
+    }
+    let lines =
+      elections.map { (at: time($0), line: "candidate -> leader in term: 1") }
+      + [(at: time(30), line: "configured member was not found on this node")]
+    let outages = OperatorOutages.interruptedDeclares(
+      of: QueueID(0), in: events, log: lines.sorted { $0.at < $1.at })
+    #expect(outages == (isDown ? [time(30)...time(50)] : []))
+  }
+
   private static let getFailed = "541 INTERNAL_ERROR: Cannot get a message from queue 'q'"
   private static let crash = "{case_clause,{error,{shutdown,delete}}} '%2F_q'"
 

@@ -76,6 +76,16 @@ struct EditedRun {
     }
   }
 
+  mutating func failDrain(ready: Int, unacked: Int) {
+    for (index, timed) in history.events.enumerated() {
+      guard case .broker(var seen) = timed.event, seen.kind == .drained, var counts = seen.emptiness
+      else { continue }
+      (counts.queues[0].ready, counts.queues[0].unacknowledged) = (ready, unacked)
+      (seen.kind, seen.evidence) = (.undrained, .emptiness(counts))
+      history.events[index].event = .broker(seen)
+    }
+  }
+
   mutating func addOutage(_ state: HostOutage.State, _ seconds: ClosedRange<Int>) {
     var watch = HarnessWatch()
     watch.hostOutages = [

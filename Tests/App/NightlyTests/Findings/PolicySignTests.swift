@@ -39,13 +39,12 @@ import Testing
     var run = try EditedRun(
       .quorum, "workload: {name: combined, set: {\(settings)}}\ntail: 20s\nsteps: []")
     let queue = QueueID(0)
-    let publisher = try #require(run.plan.transactionalPublishers(of: queue).first)
-    let start = run.time(second)
-    let lost = Set(
-      PublishAnswer.all(of: queue, in: run.history.events)
-        .filter { $0.isConfirm && $0.message.client == publisher && $0.at >= start }
-        .map(\.message))
-    try #require(!lost.isEmpty)
+    let (publishers, start) = (run.plan.transactionalPublishers(of: queue), run.time(second))
+    let commits = PublishAnswer.all(of: queue, in: run.history.events).filter {
+      $0.isConfirm && publishers.contains($0.message.client) && $0.at >= start
+    }
+    let publisher = try #require(commits.first).message.client
+    let lost = Set(commits.map(\.message).filter { $0.client == publisher })
     run.removeDeliveries(of: lost)
     let place = try #require(run.history.events.firstIndex { $0.at >= run.time(10) })
     let removal = [ChurnOperation.Stage.invoke, .ok].map {
@@ -53,8 +52,8 @@ import Testing
       return TimedEvent(at: run.time(10), .broker(event))
     }
     run.history.events.insert(contentsOf: removal, at: place)
-    let commits = RejectedCommits(
+    let sign = RejectedCommits(
       history: run.history, plan: run.plan, keepsRemovedLimits: keepsRemovedLimits)
-    #expect(commits.explain(lost, in: queue) == isExplained)
+    #expect(sign.explain(lost, in: queue) == isExplained)
   }
 }

@@ -92,6 +92,20 @@ import Testing
     #expect(found.messages.map(\.sequence).sorted() == stranded)
   }
 
+  /// Messages 0 to 3 are missing after the drain, and a delivery limit can have dropped 2 and 3.
+  @Test(
+    arguments: [
+      ([0, 1, 2, 3], nil, true), ([0, 1, 2], nil, false), ([0, 1], 2, true), ([0, 1], 3, false),
+      ([0, 2], 2, false), ([], 0, false), ([0, 1, 2, 3], 5, true),
+    ] as [([UInt32], Int?, Bool)])
+  func strandedMessagesMustAccountForAllThatAQueueStillHolds(
+    stranded: [UInt32], held: Int?, isExplained: Bool
+  ) {
+    let remainder = Remainder(
+      candidates: (0..<4).map(Self.message), droppable: Set([2, 3].map(Self.message)), count: held)
+    #expect(remainder.consists(of: Set(stranded.map(Self.message))) == isExplained)
+  }
+
   /// A node is killed at 10 s. The consumer receives message 0, subscribes again, receives message
   /// 1, and acks 0.
   @Test(arguments: [(9, true, [1]), (9, false, []), (60, true, [])] as [(Int, Bool, [UInt32])])
