@@ -45,6 +45,15 @@ extension AcceptedFinding {
 }
 
 extension NightSummary {
+  /// Whether an entry accepts a known bug whatever its finding.
+  func acceptsEverywhere(_ bug: String) -> Bool {
+    night.plan.accepted.contains { entry in
+      entry.bug == bug && !entry.isExpired(in: night.plan) && entry.settings.isEmpty
+        && entry.queueType == nil
+        && [entry.guarantee, entry.crash, entry.finding] == [nil, nil, nil]
+    }
+  }
+
   /// The entries of `accepted` that match no finding. A shard cannot tell, and lists none.
   var unusedAcceptances: [AcceptedFinding] {
     guard night.status.shard == nil else { return [] }

@@ -59,7 +59,7 @@ struct SummaryScreen {
     ]
     let crashes = Array(summary.otherCrashes.prefix(store == nil ? 10 : 3))
     let findings = [
-      section("Failing", failing, showing: shown), .text(Self.knownBugs(in: failing)), gaps,
+      section("Failing", failing, showing: shown), .text(knownBugs(in: failing)), gaps,
       section("Other findings", others, showing: shown - failing.count),
       .section(
         "Broker crashes", [.list(texts: crashes)]),
@@ -79,9 +79,12 @@ struct SummaryScreen {
   }
 
   /// A few bugs can cause dozens of findings, which are not all shown.
-  private static func knownBugs(in failing: [FindingGroup]) -> String? {
+  private func knownBugs(in failing: [FindingGroup]) -> String? {
     let known = failing.compactMap(\.first.explanation).filter { $0.kind == .knownBug }
-    let names = known.flatMap(\.bugNames).uniqued().sorted()
+    // A finding of several bugs fails until each of them is accepted.
+    let names = known.flatMap(\.bugNames).uniqued().sorted().filter {
+      !summary.acceptsEverywhere($0)
+    }
     guard failing.count > 1, let first = names.first else { return nil }
     return "Known bugs that fail the night: \(names.joined(separator: ", ")). To accept one in all "
       + "cells, add an entry such as {bug: \(first), reason: Known bug} to \"accepted\"."

@@ -131,6 +131,14 @@ struct FindingTrackerTests {
     let summary = Self.summary(night)
     #expect(summary.exitCode == 1)
     #expect(summary.unusedAcceptances == entries)
+    // Only an entry without further fields makes the advice to accept its bug needless.
+    for (entry, isGeneral) in entries.map({ ($0, false) }) + [(AcceptedFinding(reason: "a"), true)]
+    {
+      night.plan.accepted = [entry]
+      night.plan.accepted[0].bug = "outdated-ack"
+      let everywhere = ["outdated-ack", "two-leaders"].filter(Self.summary(night).acceptsEverywhere)
+      #expect(everywhere == (isGeneral ? ["outdated-ack"] : []))
+    }
   }
 
   @Test func anExpectedViolationIsAcceptedUnlessAnotherRunDoesNotExpectIt() {
