@@ -272,6 +272,15 @@ import Testing
     #expect(match.isComplete == hasPriorities)
   }
 
+  @Test func aSuspectedConsumerAlsoExplainsTheFailedDrainOfAQueueWithoutBehaviours() {
+    let match = KnownMatch(finding("eventual-drain"), version: "4.3.6") {
+      $0 == .nodeFailure
+    } explains: {
+      $0.signs == [.state(.suspectedConsumer)]
+    }
+    #expect(match.isComplete && match.causes.map(\.scenario) == ["leader-change-while-down"])
+  }
+
   private func result(_ findings: TrialFinding...) -> DraftResult {
     var result = DraftResult()
     result.findings = findings

@@ -213,8 +213,7 @@ extension KnownBug {
       title: "Quorum queues leave messages stuck unacked after a leader change", links: [],
       versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: true,
       cause: "A consumer whose node is reported down twice is never monitored again.",
-      symptoms: [.eventualDrain], conditions: [.behaviours, .nodeFailure],
-      signs: [.state(.suspectedConsumer)]),
+      symptoms: [.eventualDrain], conditions: [.nodeFailure], signs: [.state(.suspectedConsumer)]),
     KnownBug(
       scenario: "use-during-delete",
       title: "A request to a quorum queue that is being deleted closes its connection",
