@@ -23,6 +23,9 @@ def subscribe() -> None:
     consumer.basic_consume(QUEUE, lambda *delivery: received.append(delivery[3]), auto_ack=True)
 
 
+# With several schedulers, the stalled member tends to stop before it has acked the subscription.
+one_scheduler = "erlang:system_flag(schedulers_online, 1)."
+subprocess.run(["on", "n1 n2 n3", f'rabbitmqctl -q eval "{one_scheduler}"'], check=True)
 received: list[bytes] = []
 operator = pika.BlockingConnection(NODE).channel()
 consumer = pika.BlockingConnection(NODE).channel()

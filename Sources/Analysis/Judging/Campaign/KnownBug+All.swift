@@ -197,7 +197,7 @@ extension KnownBug {
     KnownBug(
       scenario: "stream-skipped-offsets", queueType: .stream,
       title: "A stream reader skips messages that reach its replica while it subscribes",
-      links: [], versions: "seen on 4.2.5", since: [3, 9], isCauseConfirmed: true,
+      links: [], versions: "seen on 4.2.5 and 4.3.6", since: [3, 9], isCauseConfirmed: true,
       cause:
         "For an offset beyond the end, Osiris reads the index again and starts at its new end. "
         + "A delay between the two reads causes the skip.",

@@ -119,7 +119,7 @@ extension KnownBug {
     KnownBug(
       scenario: "vote-during-log-restart",
       title: "A replica exits silently and for good if it votes while Ra's log processes restart",
-      links: [], versions: "seen on 4.2.5", since: [4], isCauseConfirmed: true,
+      links: [], versions: "seen on 4.2.5 and 4.3.6", since: [4], isCauseConfirmed: true,
       cause: "Its call exits with `shutdown`, after which its supervisor does not restart it.",
       symptoms: [.noOrphans, .eventualDrain, .progress],
       conditions: [.fault(.crashSegmentWriter), .noCrash], signs: [.state(.missingReplica)]),
@@ -128,7 +128,7 @@ extension KnownBug {
       scenario: "ignored-snapshot",
       title: "A replica with uncommitted entries ignores a snapshot, and stalls for two minutes",
       links: ["https://github.com/rabbitmq/ra/issues/696"],
-      versions: "seen on 3.13.7 and 4.2.5; the fix is in Ra 3.3.0", since: [3, 13],
+      versions: "seen on 3.13.7, 4.2.5 and 4.3.6; the fix is in Ra 3.3.0", since: [3, 13],
       isCauseConfirmed: false,
       cause: "After a term mismatch, it accepts only a snapshot beyond the end of its own log.",
       symptoms: [.noOrphans, .eventualDrain, .progress, .replicasAgree],
