@@ -249,9 +249,11 @@ extension BugEvidence {
       log: log.filter { $0.line.contains("queue '\(name)' in vhost") }.map { ($0.at, $0.line) })
     let failures = queue.clientFailures
     let others = failures.filter { failure in !outages.contains { $0.contains(failure.to) } }
-    let deletes = deleteErrors(of: [id])
+    let (deletes, errors) = (deleteErrors(of: [id]), queue.finding(.noInternalErrors)?.witnesses)
     return others.count < failures.count
-      && others.allSatisfy { deletes.explain($0, on: node(of: $0), of: name) }
+      && others.allSatisfy {
+        errors?.contains($0) == true && deletes.explain($0, on: node(of: $0), of: name)
+      }
   }
 
   func isDownSinceMaintenance(_ queue: QueueResult) -> Bool {

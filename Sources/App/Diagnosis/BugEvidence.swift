@@ -159,7 +159,10 @@ final class BugEvidence {
     let id = queue.description.id
     var left = Remainder(candidates: queue.undrainedMessages, count: history?.leftOver[id])
     if plan.queues.contains(where: { $0.id == id && $0.dropPolicy.deliveryLimit != nil }) {
-      left.droppable = Set(wholeHistory?.events.compactMap(\.event.anyReceipt?.message) ?? [])
+      for timed in wholeHistory?.events ?? [] {
+        guard case .delivered(let delivery) = timed.event, delivery.queue == id else { continue }
+        left.droppable.insert(delivery.receipt.message)
+      }
     }
     return left
   }

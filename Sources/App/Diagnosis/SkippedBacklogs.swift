@@ -14,10 +14,10 @@ struct SkippedBacklogs {
   /// When a message first overtook others.
   private var since: Instant?
   private var cancels: [Instant] = []
-  private let confirmed: Set<MessageID>
+  private let nacked: Set<MessageID>
 
   init(of queue: QueueID, in events: [TimedEvent]) {
-    confirmed = Set(PublishAnswer.all(of: queue, in: events).filter(\.isConfirm).map(\.message))
+    nacked = Set(PublishAnswer.all(of: queue, in: events).filter { !$0.isConfirm }.map(\.message))
     var published: [MessageID: Instant] = [:]
     var deliveries: [(receipt: Receipt, at: Instant)] = []
     for timed in events {
@@ -65,7 +65,7 @@ struct SkippedBacklogs {
         case .channelOrder, .linearizableFIFO:
           return isBroken || witness.message.map(messages.contains) == true
         case .flaggedRedelivery, .noInternalErrors: return first <= witness.to
-        case .queueLimits: return isBroken && witness.message.map(confirmed.contains) == false
+        case .queueLimits: return isBroken && witness.message.map(nacked.contains) == true
         default: return guarantee == .cleanLogs
         }
       }

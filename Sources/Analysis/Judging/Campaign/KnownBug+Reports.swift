@@ -46,11 +46,10 @@ extension KnownBug {
   private static let withoutReport: Set<String> = [
     "consumer-priority", "cut-while-resuming", "delete-during-boot", "drain-master",
     "exclusive-partition", "full-queue-failover", "interrupted-declare", "late-dead-letter-worker",
-    "many-consumers",
-    "new-priority-mirror", "remove-during-upgrade", "replica-after-delete", "reset-peers",
-    "restart-beside-mirror",
-    "restart-during-delete", "resubscribe", "rewritten-wal-batch", "sibling-unbind",
-    "slow-publisher", "stream-election", "stream-replica-removed", "stream-resend",
-    "stream-subscribe-during-retention", "terminating-follower", "timer-without-log-writer",
+    "many-consumers", "new-priority-mirror", "remove-during-upgrade", "replica-after-delete",
+    "reset-peers", "restart-beside-mirror", "restart-during-delete", "resubscribe",
+    "rewritten-wal-batch", "sibling-unbind", "slow-publisher", "stream-election",
+    "stream-replica-removed", "stream-resend", "stream-subscribe-during-retention",
+    "terminating-follower", "timer-without-log-writer",
   ]
 }

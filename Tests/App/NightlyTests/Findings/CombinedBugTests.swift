@@ -214,19 +214,22 @@ import Testing
     (queue.findings, queue.claimed) = ([finding], [guarantee])
     let cancel = Invocation(
       operation: OperationID(0), client: ClientID(0), queue: Self.queue, action: .cancel)
-    let sign = SkippedBacklogs(
-      of: Self.queue, in: [TimedEvent(at: .zero + .seconds(20), .invoked(cancel))])
-    let crashedAt = crash.map { Instant.zero + .seconds($0) }
-    #expect(sign.explain(queue, crashedAt: crashedAt) == isExplained)
-    guard guarantee == .queueLimits else { return }
-    // A confirmed message that is dropped without cause is lost.
     let publish = Invocation(
       operation: OperationID(1), client: message.client, queue: Self.queue,
       action: .publish(message))
-    let events = [
-      Event.invoked(cancel), .invoked(publish), .completed(publish.operation, .ok(.confirmed)),
-    ].map { TimedEvent(at: .zero + .seconds(20), $0) }
-    #expect(!SkippedBacklogs(of: Self.queue, in: events).explain(queue, crashedAt: crashedAt))
+    func explains(after answer: Outcome) -> Bool {
+      let events = [
+        Event.invoked(cancel), .invoked(publish), .completed(publish.operation, answer),
+      ]
+      return SkippedBacklogs(
+        of: Self.queue, in: events.map { TimedEvent(at: .zero + .seconds(20), $0) }
+      )
+      .explain(queue, crashedAt: crash.map { .zero + .seconds($0) })
+    }
+    #expect(explains(after: .info(.nacked)) == isExplained)
+    guard guarantee == .queueLimits else { return }
+    // A message that is dropped without cause and without a nack is lost.
+    #expect(!explains(after: .ok(.confirmed)) && !explains(after: .info(.timeout)))
   }
 
   @Test func aStallBesideALossNeedsABugThatLoses() {
