@@ -12,6 +12,7 @@ extension Rules {
       faultsReachChannels = false
       releasesAreInstants = false
       outagesNeedConfirm = false
+      stuckReplicasFailDrain = false
       countsDeliveredLetters = false
       countsInternalErrors = false
       tracesExplainDrops = false

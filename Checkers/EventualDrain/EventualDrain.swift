@@ -14,10 +14,17 @@ package struct EventualDrain: RecordChecker {
   private let shared: Analyses
   /// The beginning of the drain phase.
   private let drain: TimelineEntry?
+  /// Nil unless a drain was left open.
+  private let traces: TraceEvidence?
 
   package static func check(_ record: HistoryRecord, _ shared: Analyses) -> CheckerReport {
     let drain = record.timeline.last { $0.event.event == .phase(.drain) }
-    let checker = EventualDrain(record: record, shared: shared, drain: drain)
+    let needsTraces =
+      record.criteria.rules.stuckReplicasFailDrain
+      && record.queues.contains { $0.drainAttempts.last?.event.isLeftOpen == true }
+    let checker = EventualDrain(
+      record: record, shared: shared, drain: drain,
+      traces: needsTraces ? record.criteria.traces.map(TraceEvidence.init) : nil)
     return CheckerReport(findings: record.queues.indices.map(checker.finding), measures: [])
   }
 
@@ -40,6 +47,8 @@ package struct EventualDrain: RecordChecker {
     case let last? where last.event.isLeftOpen == true:
       if let outage = outage(of: place, until: last) {
         violations.add(outage)
+      } else if hasStuckReplica(place, at: last), lateness(from: begin, to: last.at) == nil {
+        violations.add(witness(description, at: last.at, last.event.displayDetail))
       } else {
         doubt = last.event.displayDetail
       }
@@ -51,7 +60,7 @@ package struct EventualDrain: RecordChecker {
         + "\((last.at - begin).roundedText); lower the rate, add consumers or raise the drain "
         + "deadline"
     case let last?:
-      if let late = shared.lag.doubt(from: begin, to: last.at, unseen: (last.at - begin) / 2) {
+      if let late = lateness(from: begin, to: last.at) {
         (untested, doubt) = (nil, "the queue was not confirmed empty in time, but \(late)")
       } else {
         violations.add(witness(description, at: last.at, last.event.displayDetail))
@@ -85,6 +94,19 @@ package struct EventualDrain: RecordChecker {
         + "\((last.at - from).roundedText) from \(from.text); \(last.event.displayDetail)")
     witness.symptom = .noConfirms
     return witness
+  }
+
+  /// Whether a node of a healthy cluster cannot count the queue, and its replica has fallen behind.
+  private func hasStuckReplica(_ place: Int, at last: QueueRecord.DrainAttempt) -> Bool {
+    guard let counts = last.event.emptiness, counts.isWell == true,
+      let stuck = traces?.stuckNodes(of: record.header.queues[place].name)
+    else { return false }
+    return counts.queues.contains { $0.ready == nil && stuck.contains($0.seenBy) }
+  }
+
+  /// Why Stoat itself may have missed the deadline; nil if it kept up.
+  private func lateness(from begin: Instant, to end: Instant) -> String? {
+    shared.lag.doubt(from: begin, to: end, unseen: (end - begin) / 2)
   }
 
   private func doubt(about proof: QueueRecord.DrainAttempt, of place: Int) -> String? {

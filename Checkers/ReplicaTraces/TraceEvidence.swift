@@ -37,13 +37,24 @@ package struct TraceEvidence {
     }
   }
 
+  /// The nodes whose replicas of a queue were still behind its log at the end of the run.
+  func stuckNodes(of queue: String) -> [NodeID] {
+    applied.raftTrace(of: queue).map(stuckReplicas)?.map(\.node) ?? []
+  }
+
+  /// Each with the last index that it applied.
+  private func stuckReplicas(in trace: RaftTrace) -> [(node: NodeID, index: Int)] {
+    guard applied.gap == nil, let end = trace.log.last?.index else { return [] }
+    let members = trace.changes.last?.members
+    return trace.entries.grouped(by: \.node).compactMap(\.last).filter {
+      $0.index + Self.toleratedLag < end && members?.contains("\($0.node)") != false
+    }.map { ($0.node, $0.index) }
+  }
+
   /// Only what lasted to the end of the run is a cause.
   private func cause(in trace: RaftTrace) -> (RaftFailure, String)? {
     guard applied.gap == nil, let end = trace.log.last?.index else { return nil }
-    let members = trace.changes.last?.members
-    let stuck = trace.entries.grouped(by: \.node).compactMap(\.last).filter {
-      $0.index + Self.toleratedLag < end && members?.contains("\($0.node)") != false
-    }
+    let stuck = stuckReplicas(in: trace)
     for replica in trace.replicas {
       guard let crash = replica.last(where: { $0.kind == .crashed }),
         replica.last?.kind == .crashed || stuck.contains(where: { $0.node == crash.node })

@@ -264,6 +264,34 @@ import Testing
     #expect(report.findings[0].witnesses[0].raftFailure == cause)
   }
 
+  /// The log ends at index 40, and n2 has applied it up to `applied`.
+  @Test(
+    arguments: [
+      (5, 2, true, .invalid), (39, 2, true, .unknown), (5, 3, true, .unknown),
+      (5, 2, false, .unknown),
+    ] as [(Int, UInt32, Bool, Verdict)])
+  func aDrainThatANodeCannotCountFailsIfItsReplicaIsStuck(
+    applied: Int, uncounted: UInt32, isWell: Bool, expected: Verdict
+  ) {
+    let last = "other 0 40 1 1 1 1 - {noop}"
+    var criteria = Story.criteria
+    criteria.traces = traces([
+      trace("raft 0 leader 1 1 n1 0 0 0 0 0 n1,n2,n3 - .", last),
+      trace("other 0 \(applied) 1 1 1 1 - {noop}"), trace(last),
+    ])
+    let counts = Story.header.nodes.map { node in
+      let count = node == NodeID(uncounted) ? nil : 0
+      return QueueCount(seenBy: node, ready: count, unacknowledged: count)
+    }
+    let evidence = EmptinessEvidence(looks: 0, isOpen: true, isWell: isWell, queues: counts)
+    var story = Story()
+    story.add(
+      .broker(BrokerEvent(kind: .undrained, queue: QueueID(1), evidence: .emptiness(evidence))))
+    let report = CheckerSuite.check(
+      story.history, criteria: criteria, checkers: [EventualDrain.self])
+    #expect(report.finding(.eventualDrain, of: QueueID(1))?.judgement.verdict == expected)
+  }
+
   @Test func aSampledStateDoesNotSayWhereAMessageWent() {
     let node = trace("enqueue 0 1 1 1 1 1 - 7", "other 0 2 1 1 1 1 ? {settle}")
     let locator = LossLocator(traces([node, node, node]))

@@ -84,6 +84,8 @@ package struct Rules: Hashable, Sendable {
 
   /// An outage lasts until the next confirm, however rarely publishers try.
   package var outagesNeedConfirm = true
+  /// A replica that has stopped following the log fails the drain, even if nobody can count it.
+  package var stuckReplicasFailDrain = true
   /// A backlog that still shrinks at the deadline is no violation.
   package var followsDrainProgress = true
   package var expectsNacksPerQueue = true
