@@ -128,6 +128,14 @@ import Testing
     #expect(remedies.last?.contains("commit-after-reject and missed-cancel, which have") == true)
   }
 
+  @Test func theRemedyOfAnEarlierNightsFailureNamesThatNight() {
+    var violation = ClaimViolation(of: [.noLoss], by: .quorum, on: "rabbitmq 4.3.6", cause: nil)
+    violation.sightings = [.init(scenario: "failovers", link: nil)]
+    #expect(violation.remedy == "find the cause of the failure in failovers")
+    violation.night = "monday"
+    #expect(violation.remedy == "find the cause of the failure that night monday saw in failovers")
+  }
+
   @Test func everyLinkOfARunsTableLeadsToItsPage() throws {
     let result = raftRun(.outdatedAck)
     let page = RunReport(result).html

@@ -137,7 +137,8 @@ extension ClaimViolation {
     case .knownBug? where !bugs.isEmpty:
       return Self.remedies(ofBugsIn: [self]).joined(separator: ", and ")
     default:
-      return "find the cause of the failure in \(sightings.first?.scenario ?? "the run")"
+      let failure = night.map { "the failure that night \($0) saw" } ?? "the failure"
+      return "find the cause of \(failure) in \(sightings.first?.scenario ?? "the run")"
     }
   }
 
