@@ -159,10 +159,7 @@ final class BugEvidence {
     let id = queue.description.id
     var left = Remainder(candidates: queue.undrainedMessages, count: history?.leftOver[id])
     if plan.queues.contains(where: { $0.id == id && $0.dropPolicy.deliveryLimit != nil }) {
-      for timed in wholeHistory?.events ?? [] {
-        guard case .delivered(let delivery) = timed.event, delivery.queue == id else { continue }
-        left.droppable.insert(delivery.receipt.message)
-      }
+      left.allowForDeliveryLimit(of: id, in: wholeHistory?.events ?? [])
     }
     return left
   }

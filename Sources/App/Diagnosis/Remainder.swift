@@ -9,6 +9,14 @@ struct Remainder {
   /// How many messages the queue still held; nil if that is not known.
   var count: Int?
 
+  /// Another queue can have delivered the same message, which does not count towards this limit.
+  mutating func allowForDeliveryLimit(of queue: QueueID, in events: [TimedEvent]) {
+    for timed in events {
+      guard case .delivered(let delivery) = timed.event, delivery.queue == queue else { continue }
+      droppable.insert(delivery.receipt.message)
+    }
+  }
+
   /// Whether these messages can be all that was left.
   func consists(of messages: Set<MessageID>) -> Bool {
     let found = candidates.count(where: messages.contains)

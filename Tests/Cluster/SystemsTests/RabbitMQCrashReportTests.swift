@@ -56,6 +56,20 @@ import Testing
       search.found.first?.line.hasSuffix("maps:get/2 … in call from rabbit_fifo:apply/3") == true)
   }
 
+  @Test func theInnermostBrokerFrameIsKeptBehindALongArgument() {
+    let lines = [
+      "crasher:", "exception exit: {{badkey,346},", "[{erlang,map_get,",
+      "[346," + String(repeating: "x", count: 200) + "]},",
+      "{rabbit_variable_queue,lookup_pending_ack,2,", "{rabbit_variable_queue,ackfold,4,",
+      "in function  gen_server2:terminate/3", "ancestors: []",
+    ]
+    var search = LogSearch(LogPattern.rabbitMQ, limit: 5, characters: 100)
+    search.take(Array(lines.map { "<0.1.0> \($0)\n" }.joined().utf8), time: { _ in nil })
+    search.finish(time: { _ in nil })
+    let line = search.found.first?.line ?? ""
+    #expect(line.contains("lookup_pending_ack") && !line.contains("ackfold"))
+  }
+
   @Test(
     arguments: [
       [

@@ -92,6 +92,24 @@ import Testing
     #expect(found.messages.map(\.sequence).sorted() == stranded)
   }
 
+  /// A node is killed at 10 s. Messages 0 to 2 are published at 1, 4 and 9 s, and another session
+  /// receives message 1. The consumer then subscribes, and receives nothing.
+  @Test func aSilentSubscriptionStrandsNothingThatWasOvertakenBeforeItBegan() throws {
+    let (run, effects) = try killAtTenSeconds()
+    let other = SessionOpening(session: SessionID(1), client: ClientID(1), node: NodeID(1))
+    let publishes = [1, 4, 9].enumerated().map { number, second in
+      (second, Self.call(UInt32(2 + number), .publish(Self.message(UInt32(number)))))
+    }
+    let steps: [(Int, Event)] = [
+      (0, Self.opening), (0, .sessionOpened(other)), (5, Self.delivery(1, to: 1)),
+      (6, Self.call(0, .consume(prefetch: 1))), (12, Self.call(1, .cancel)),
+      (12, .completed(OperationID(1), .ok(.accepted))),
+    ]
+    let events = (steps + publishes).sorted { $0.0 < $1.0 }.map { TimedEvent(at: run.time($0), $1) }
+    let found = SilentSubscriptions(of: Self.queue, in: events, under: effects) { _ in true }
+    #expect(found.messages.map(\.sequence).sorted() == [1, 2])
+  }
+
   /// Messages 0 to 3 are missing after the drain, and a delivery limit can have dropped 2 and 3.
   @Test(
     arguments: [
@@ -104,6 +122,14 @@ import Testing
     let remainder = Remainder(
       candidates: (0..<4).map(Self.message), droppable: Set([2, 3].map(Self.message)), count: held)
     #expect(remainder.consists(of: Set(stranded.map(Self.message))) == isExplained)
+  }
+
+  @Test(arguments: [(0, true), (1, false)] as [(UInt32, Bool)])
+  func aDeliveryLimitDropsOnlyWhatItsOwnQueueDelivered(limited: UInt32, isExplained: Bool) {
+    var remainder = Remainder(candidates: (0..<2).map(Self.message), count: 1)
+    remainder.allowForDeliveryLimit(
+      of: QueueID(limited), in: [TimedEvent(at: .zero, Self.delivery(1))])
+    #expect(remainder.consists(of: [Self.message(0)]) == isExplained)
   }
 
   /// A node is killed at 10 s. The consumer receives message 0, subscribes again, receives message
