@@ -256,6 +256,17 @@ extension BugEvidence {
       }
   }
 
+  func failsSinceUnsavedDeclare(_ queue: QueueResult) -> Bool {
+    let (id, name) = (queue.description.id, queue.description.name)
+    let size = plan.queues.first { $0.id == id }?.groupSize ?? 0
+    let lives = OperatorOutages.unsavedDeclares(
+      of: id, members: size > 0 ? size : plan.cluster.nodes, in: events,
+      kills: effects(on: id).only([.nodeKilled]),
+      log: log.filter { $0.line.contains("queue '\(name)' in vhost") })
+    return !lives.isEmpty
+      && queue.clientFailures.allSatisfy { failure in lives.contains { $0.contains(failure.to) } }
+  }
+
   func isDownSinceMaintenance(_ queue: QueueResult) -> Bool {
     let failures = queue.clientFailures.map(\.to)
     return OperatorOutages.outlastMaintenance(

@@ -296,6 +296,7 @@ final class BugEvidence {
     case .settledAfterRelease: return hasSettlementsAfterRelease(queue)
     case .reversedBatches: return hasReversedBatches(queue)
     case .leaderlessSinceDeclare: return isLeaderlessSinceDeclare(queue)
+    case .restartedAsNew: return failsSinceUnsavedDeclare(queue)
     case .downSinceMaintenance: return isDownSinceMaintenance(queue)
     // Listed, so that the compiler reports a new sign without a check.
     case .divergentCommands, .divergenceAtFailure, .outdatedAck, .disputedMessages,

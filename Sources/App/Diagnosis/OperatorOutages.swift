@@ -1,5 +1,6 @@
 import Environment
 import Harness
+import Judging
 import Operations
 
 /// The periods in which an operator's action left a quorum queue without a leader.
@@ -8,6 +9,8 @@ enum OperatorOutages {
   private static let aftermath = Duration.seconds(2)
   /// The members of a deleted queue may wait so long for each other, and fail their callers then.
   private static let termination = Duration.seconds(5)
+  /// Ra saves a new member's name after half a second, and later on a busy node.
+  private static let saveDelay = Duration.seconds(1)
 
   /// From each delete of a queue until shortly after its answer.
   static func deletes(of queue: QueueID, in events: [TimedEvent]) -> [ClosedRange<Instant>] {
@@ -44,6 +47,29 @@ enum OperatorOutages {
         start.at < election
       else { return nil }
       return start.at...election
+    }
+  }
+
+  /// From each declaration that a kill followed at once, if most members were then started as new
+  /// ones, until the next declaration. `log` has the queue's lines.
+  static func unsavedDeclares(
+    of queue: QueueID, members: Int, in events: [TimedEvent], kills: FaultEffects,
+    log: [BugEvidence.LogLine]
+  ) -> [Range<Instant>] {
+    let declared = events.compactMap { timed -> Instant? in
+      guard case .broker(let seen) = timed.event, seen.queue == queue,
+        case .churn(let operation)? = seen.evidence, operation.byOperator?.action == .declare,
+        operation.stage == .ok
+      else { return nil }
+      return timed.at
+    }
+    let restarts = log.filter { $0.line.contains("was not found on this node") }
+    return zip(declared, declared.dropFirst() + [.never]).map { $0..<$1 }.filter { life in
+      let nodes = Set(restarts.filter { life.contains($0.at) }.map(\.node))
+      return nodes.count * 2 > members
+        && kills.incidents.contains {
+          (life.lowerBound...life.lowerBound + saveDelay).contains($0.from)
+        }
     }
   }
 

@@ -83,6 +83,21 @@ extension KnownBug {
     }
   }
 
+  /// A replica that kept its log can crash the new leader, or crash on what that sends.
+  static func unsavedReplica(crashingIn crash: (site: String, reason: String)? = nil) -> KnownBug {
+    KnownBug(
+      scenario: "unsaved-replica",
+      title: "A quorum queue forgets its log if its nodes are killed just after its declaration",
+      links: ["https://github.com/rabbitmq/ra/pull/715"], versions: "seen on 4.3.6",
+      isCauseConfirmed: false,
+      cause: "Ra saves a replica's name half a second late, and a node starts an unknown one anew.",
+      symptoms: crash == nil
+        ? [.confirmProtocol, .progress, .eventualDrain, .replicasAgree] : [.cleanLogs],
+      crashSite: crash?.site,
+      conditions: [.redeclares, .nodeFailure] + (crash.map { [.crashReason($0.reason)] } ?? []),
+      signs: [.restartedAsNew])
+  }
+
   /// Without `progress`, it leaves the queue's stalls to another bug.
   static func removedLimit(_ symptoms: [Guarantee]) -> KnownBug {
     KnownBug(
@@ -114,14 +129,16 @@ extension KnownBug {
       signs: [.mixedAfterDelete])
   }
 
-  static func restartDropsHead(_ type: QueueKind) -> KnownBug {
+  /// Without `queue-limits`, it leaves the violations of that guarantee to another bug.
+  static func restartDropsHead(
+    _ type: QueueKind, _ symptoms: [Guarantee] = [.atLeastOnce, .queueLimits]
+  ) -> KnownBug {
     KnownBug(
       scenario: "restart-drops-head", queueType: type,
       title: "A classic queue with reject-publish drops messages at a restart or a failover",
       links: [], versions: "seen on 3.13.7, 4.2.5 and 4.3.6", isCauseConfirmed: false,
       cause: "A new queue process enforces its limit before it reads its overflow setting.",
-      symptoms: [.atLeastOnce, .queueLimits], conditions: [.queueRestart], signs: [.overfullRestart]
-    )
+      symptoms: symptoms, conditions: [.queueRestart], signs: [.overfullRestart])
   }
 
   static func cancelLeavesBacklog(_ type: QueueKind) -> KnownBug {

@@ -184,6 +184,7 @@ extension KnownBug {
       signs: [.unconfirmedSinceDelete, .deleteDuringFailure]),
     mixedAfterDelete(.plain), mixedAfterDelete(.mirrored),
     restartDropsHead(.plain), restartDropsHead(.mirrored),
+    restartDropsHead(.mirrored, [.atLeastOnce]),
     cancelLeavesBacklog(.plain), cancelLeavesBacklog(.mirrored),
     KnownBug(
       scenario: "restart-beside-mirror", queueType: .mirrored,
@@ -261,6 +262,8 @@ extension KnownBug {
       cause: "Before 4.1, each attempt to consume from it also crashes a channel.",
       symptoms: [.cleanLogs], crashSite: "rabbit_quorum_queue:consume",
       conditions: [.redeclares, .crashReason("timeout")], signs: [.leaderlessSinceDeclare]),
+    unsavedReplica(), unsavedReplica(crashingIn: ("ra_server:handle_follower", "{assert,")),
+    unsavedReplica(crashingIn: ("ra_server_proc:handle_leader", "{case_clause,undefined}")),
     KnownBug(
       scenario: "requeue-after-timeout",
       title: "A consumer starves if it requeues messages that timed out during a partition",

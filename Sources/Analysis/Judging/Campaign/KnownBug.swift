@@ -140,6 +140,8 @@ package struct KnownBug: Hashable, Sendable {
     case downSinceMaintenance
     /// It failed only between a start without any member's files and its next election.
     case leaderlessSinceDeclare
+    /// It failed only after most members, killed just after its declaration, had started as new.
+    case restartedAsNew
     /// Each message that was repeated, late or left unacked met a resubscription.
     case resubscribedWithDeliveries
     /// Each message that was out of order came in one batch with those that overtook it, after a

@@ -31,6 +31,32 @@ import Testing
     #expect(outages == (isDown ? [time(30)...time(50)] : []))
   }
 
+  /// The queue has three members, and is declared at 10 s and at 40 s.
+  @Test(
+    arguments: [
+      (10_200, [1, 2], 20, true), (10_200, [1, 1], 20, false), (12_000, [1, 2], 20, false),
+      (9_000, [1, 2], 20, false), (10_200, [1, 2], 5, false), (10_200, [1, 2], 45, false),
+    ] as [(Int, [UInt32], Int, Bool)])
+  func aQueueForgetsItsLogOnlyIfMostMembersAreKilledWhileNew(
+    killed: Int, nodes: [UInt32], restarted: Int, isForgotten: Bool
+  ) throws {
+    let run = try EditedRun(
+      .quorum, "steps: [{at: 10s, fault: kill, target: n1}, {after: 1s, fault: start, target: n1}]")
+    let kills = try #require(try run.result().run.timeline.effects).only([.nodeKilled])
+    let kill = try #require(kills.incidents.first).from
+    func time(_ second: Int) -> Instant { kill + .milliseconds(second * 1000 - killed) }
+    let events = [10, 40].map { second in
+      let event = BrokerEvent(.declare, number: 0, stage: .ok, on: NodeID(1), of: QueueID(0))
+      return TimedEvent(at: time(second), .broker(event))
+    }
+    let log = nodes.map {
+      (at: time(restarted), node: NodeID($0), line: "was not found on this node")
+    }
+    let lives = OperatorOutages.unsavedDeclares(
+      of: QueueID(0), members: 3, in: events, kills: kills, log: log)
+    #expect(lives == (isForgotten ? [time(10)..<time(40)] : []))
+  }
+
   private static let getFailed = "541 INTERNAL_ERROR: Cannot get a message from queue 'q'"
   private static let crash = "{case_clause,{error,{shutdown,delete}}} '%2F_q'"
 
