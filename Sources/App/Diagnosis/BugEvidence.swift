@@ -296,6 +296,8 @@ final class BugEvidence {
     case .settledAfterRelease: return hasSettlementsAfterRelease(queue)
     case .reversedBatches: return hasReversedBatches(queue)
     case .leaderlessSinceDeclare: return isLeaderlessSinceDeclare(queue)
+    case .incompleteStart:
+      return OperatorOutages.startedIncompletely(queue.description.name, log: log.map(\.line))
     case .restartedAsNew: return failsSinceUnsavedDeclare(queue)
     case .downSinceMaintenance: return isDownSinceMaintenance(queue)
     // Listed, so that the compiler reports a new sign without a check.

@@ -3,7 +3,7 @@ import Harness
 import Judging
 import Operations
 
-/// The periods in which an operator's action left a quorum queue without a leader.
+/// The periods in which an operator's action left a quorum queue without a leader or a member.
 enum OperatorOutages {
   /// Allows for errors in flight, and for the clock of a log.
   private static let aftermath = Duration.seconds(2)
@@ -71,6 +71,12 @@ enum OperatorOutages {
           (life.lowerBound...life.lowerBound + saveDelay).contains($0.from)
         }
     }
+  }
+
+  /// Whether Ra's last start of a queue left out a member.
+  static func startedIncompletely(_ name: String, log: [String]) -> Bool {
+    log.last { $0.contains("started cluster '%2F_\(name)'") }?.contains("failed to start: [{")
+      == true
   }
 
   /// Whether all failures lie between the start of a node's maintenance and the end of its next

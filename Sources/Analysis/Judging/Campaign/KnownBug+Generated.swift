@@ -262,6 +262,13 @@ extension KnownBug {
       cause: "Before 4.1, each attempt to consume from it also crashes a channel.",
       symptoms: [.cleanLogs], crashSite: "rabbit_quorum_queue:consume",
       conditions: [.redeclares, .crashReason("timeout")], signs: [.leaderlessSinceDeclare]),
+    KnownBug(
+      scenario: "declare-after-delete",
+      title: "A quorum queue that is declared just after its delete can lack a replica",
+      links: [], versions: "seen on 4.3.6", isCauseConfirmed: false,
+      cause: "The old replica still has the name, and the declaration succeeds with a majority.",
+      symptoms: [.noOrphans, .eventualDrain, .progress], conditions: [.redeclares, .noCrash],
+      signs: [.state(.missingReplica), .incompleteStart, .logged("{already_started,")]),
     unsavedReplica(), unsavedReplica(crashingIn: ("ra_server:handle_follower", "{assert,")),
     unsavedReplica(crashingIn: ("ra_server_proc:handle_leader", "{case_clause,undefined}")),
     KnownBug(

@@ -44,7 +44,8 @@ extension KnownBug {
 
   /// Only the index describes these.
   private static let withoutReport: Set<String> = [
-    "consumer-priority", "cut-while-resuming", "delete-during-boot", "drain-master",
+    "consumer-priority", "cut-while-resuming", "declare-after-delete", "delete-during-boot",
+    "drain-master",
     "exclusive-partition", "full-queue-failover", "interrupted-declare", "late-dead-letter-worker",
     "many-consumers", "new-priority-mirror", "remove-during-upgrade", "replica-after-delete",
     "reset-peers", "restart-beside-mirror", "restart-during-delete", "resubscribe",

@@ -101,6 +101,8 @@ package struct KnownBug: Hashable, Sendable {
 
     case state(StateSign)
     case logged(String)
+    /// The queue's last declaration could not start all of its members.
+    case incompleteStart
     /// One node won the last two elections of the queue.
     case reelection
     /// Mnesia first reported a partition within seconds of a connection reset.

@@ -57,6 +57,20 @@ import Testing
     #expect(lives == (isForgotten ? [time(10)..<time(40)] : []))
   }
 
+  @Test(
+    arguments: [
+      ([("q", "[{n3}]")], true), ([("q", "[{n3}]"), ("q", "[]")], false),
+      ([("q", "[]"), ("q.dead", "[{n3}]")], false), ([], false),
+    ] as [([(String, String)], Bool)])
+  func onlyAQueuesOwnLastStartCanLeaveItWithoutAMember(
+    starts: [(String, String)], isIncomplete: Bool
+  ) {
+    let log = starts.map {
+      "ra: started cluster '%2F_\($0)' with 3 servers. failed to start: \($1)"
+    }
+    #expect(OperatorOutages.startedIncompletely("q", log: log) == isIncomplete)
+  }
+
   private static let getFailed = "541 INTERNAL_ERROR: Cannot get a message from queue 'q'"
   private static let crash = "{case_clause,{error,{shutdown,delete}}} '%2F_q'"
 
