@@ -46,7 +46,9 @@ def violations(queue):
 
 def is_explained(queue, explanations):
     """An explanation lists its queues only if several show the finding."""
-    violated = {each["guarantee"] for each in violations(queue)}
+    # Any crash violates clean-logs in every queue, so its explanation says nothing about this one.
+    deciding = {*queue["required"], *queue["claimed"]} - {"clean-logs"}
+    violated = deciding & {each["guarantee"] for each in violations(queue)}
     return any(
         any(cause["queue"] == queue["name"] and cause["explained"] for cause in each["queues"])
         if "queues" in each

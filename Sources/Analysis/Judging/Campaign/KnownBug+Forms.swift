@@ -90,7 +90,8 @@ extension KnownBug {
       title: "A quorum queue forgets its log if its nodes are killed just after its declaration",
       links: ["https://github.com/rabbitmq/ra/pull/715"], versions: "seen on 4.3.6",
       isCauseConfirmed: false,
-      cause: "Ra saves a replica's name half a second late, and a node starts an unknown one anew.",
+      cause:
+        "Ra saves a replica's name half a second late. Without it, a node starts an empty one.",
       symptoms: crash == nil
         ? [.confirmProtocol, .progress, .eventualDrain, .replicasAgree] : [.cleanLogs],
       crashSite: crash?.site,
