@@ -47,7 +47,9 @@ package struct EventualDrain: RecordChecker {
     case let last? where last.event.isLeftOpen == true:
       if let outage = outage(of: place, until: last) {
         violations.add(outage)
-      } else if hasStuckReplica(place, at: last), lateness(from: begin, to: last.at) == nil {
+      } else if hasStuckReplica(place, at: last) || lacksReplica(place, at: last),
+        lateness(from: begin, to: last.at) == nil
+      {
         violations.add(witness(description, at: last.at, last.event.displayDetail))
       } else {
         doubt = last.event.displayDetail
@@ -102,6 +104,17 @@ package struct EventualDrain: RecordChecker {
       let stuck = traces?.stuckNodes(of: record.header.queues[place].name)
     else { return false }
     return counts.queues.contains { $0.ready == nil && stuck.contains($0.seenBy) }
+  }
+
+  /// Whether all nodes of a healthy cluster agree that a member of a quorum queue has no process.
+  /// A replica whose files were damaged may need an operator to start it.
+  private func lacksReplica(_ place: Int, at last: QueueRecord.DrainAttempt) -> Bool {
+    guard record.criteria.rules.stuckReplicasFailDrain, record.header.queues[place].kind == .quorum,
+      let counts = last.event.emptiness, counts.isWell == true,
+      !shared.effects.only([.diskDamaged, .dataDestroyed]).occur(from: .always, to: last.at)
+    else { return false }
+    let offline = Dictionary(grouping: counts.replicas.filter { !$0.isOnline }, by: \.replica)
+    return offline.values.contains { Set($0.map(\.seenBy)) == Set(record.header.nodes) }
   }
 
   /// Why Stoat itself may have missed the deadline; nil if it kept up.

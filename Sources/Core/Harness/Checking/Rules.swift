@@ -84,7 +84,7 @@ package struct Rules: Hashable, Sendable {
 
   /// An outage lasts until the next confirm, however rarely publishers try.
   package var outagesNeedConfirm = true
-  /// A replica that has stopped following the log fails the drain, even if nobody can count it.
+  /// A replica that is stuck or missing fails the drain, even if nobody counts a message.
   package var stuckReplicasFailDrain = true
   /// A backlog that still shrinks at the deadline is no violation.
   package var followsDrainProgress = true
