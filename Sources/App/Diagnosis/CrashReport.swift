@@ -76,6 +76,10 @@ package struct CrashReport: Hashable, Sendable {
     queues.contains(queue) || churned.contains(queue)
   }
 
+  func concernsOnlyQueues(otherThan names: [String]) -> Bool {
+    !(queues + churned).isEmpty && !names.isEmpty && !names.contains(where: concerns)
+  }
+
   var isOfChannel: Bool { crash.isOfChannel }
 
   func hasInReason(_ text: String) -> Bool { wholeReason?.contains(text) == true }

@@ -163,10 +163,16 @@ package struct Triage {
       }
     }
     if finding.isOnlySymptomOfCrash { moments += evidence.internalErrors(in: finding.queues) }
-    let causes = crashes(at: moments)
-    return causes.first?.first { crash in
-      causes.allSatisfy { $0.contains { $0.identity == crash.identity } }
+    return Self.commonCrash(in: crashes(at: moments), of: finding.queues)
+  }
+
+  /// A crash that each list has. That of another queue is the last choice, because a queue that
+  /// crashes again and again coincides with every error.
+  static func commonCrash(in lists: [[CrashReport]], of queues: [String]) -> CrashReport? {
+    let common = (lists.first ?? []).filter { crash in
+      lists.allSatisfy { $0.contains { $0.identity == crash.identity } }
     }
+    return common.first { !$0.concernsOnlyQueues(otherThan: queues) } ?? common.first
   }
 
   /// The crashes at each moment. A history keeps only the first ones of a node, so moments after

@@ -22,6 +22,20 @@ import Testing
     return finding
   }
 
+  @Test func theCrashOfAnotherQueueIsTheLastChoiceForAnError() throws {
+    func report(_ site: String, _ ending: String = "") throws -> CrashReport {
+      let line = "crash-report: initial call: a:init/1 exception exit: x in function  \(site)"
+      return try #require(
+        CrashReport(BrokerEvent(kind: .logged, detail: line + ending), queues: ["one", "two"]))
+    }
+    let mirror = try report(Self.knownSite, " … of queue two")
+    let channel = try report("rabbit_channel:handle_method/3")
+    #expect(Triage.commonCrash(in: [[mirror, channel]], of: ["one"]) == channel)
+    #expect(Triage.commonCrash(in: [[mirror, channel]], of: ["two"]) == mirror)
+    #expect(Triage.commonCrash(in: [[mirror, channel], [mirror]], of: ["one"]) == mirror)
+    #expect(Triage.commonCrash(in: [[mirror], [channel]], of: ["one"]) == nil)
+  }
+
   /// A mirror crashes by a known bug, and another process by an unknown one.
   @Test(
     arguments: [
