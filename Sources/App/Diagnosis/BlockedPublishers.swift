@@ -3,8 +3,8 @@ import Harness
 import Judging
 import Operations
 
-/// The sign of `removed-limit`: a publisher got only nacks since before an operator removed the
-/// queue's limit.
+/// A sign of `removed-limit` and `use-during-delete`: a publisher got only nacks since an operator
+/// removed the queue's limit, or deleted the queue.
 struct BlockedPublishers {
   /// The nacked messages of each such series.
   private(set) var messages: Set<MessageID> = []
@@ -23,6 +23,29 @@ struct BlockedPublishers {
       guard let since = nackedSince[client],
         let removedAt = removals.last(where: { $0 <= answer.at }),
         since <= removedAt + QueuePlan.policyLag
+      else { continue }
+      messages.insert(answer.message)
+    }
+  }
+
+  /// A confirm during one of the `deletes` proves nothing, because no queue may have been there.
+  init(of queue: QueueID, in events: [TimedEvent], since deletes: [ClosedRange<Instant>]) {
+    var openings: [ClientID: [Instant]] = [:]
+    for timed in events {
+      guard case .sessionOpened(let opening) = timed.event else { continue }
+      openings[opening.client, default: []].append(timed.at)
+    }
+    var blockedAt: [ClientID: Instant] = [:]
+    for answer in PublishAnswer.all(of: queue, in: events) {
+      let client = answer.message.client
+      let isDuringDelete = deletes.contains { $0.contains(answer.at) }
+      if answer.isConfirm {
+        if !isDuringDelete { blockedAt[client] = nil }
+        continue
+      }
+      if isDuringDelete { blockedAt[client] = answer.at }
+      guard let since = blockedAt[client],
+        !openings[client, default: []].contains(where: { since < $0 && $0 <= answer.at })
       else { continue }
       messages.insert(answer.message)
     }

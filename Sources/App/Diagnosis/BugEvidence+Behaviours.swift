@@ -23,6 +23,12 @@ extension BugEvidence {
     BlockedPublishers(of: queue.description.id, in: events).explain(queue)
   }
 
+  func isBlockedSinceDelete(_ queue: QueueResult) -> Bool {
+    let id = queue.description.id
+    return BlockedPublishers(of: id, in: events, since: OperatorOutages.deletes(of: id, in: events))
+      .explain(queue)
+  }
+
   func hasInterruptedCancels(_ queue: QueueResult) -> Bool {
     InterruptedRequests(
       cancelsOf: queue.description.id, in: events, under: effects(on: queue.description.id)
@@ -212,7 +218,10 @@ extension BugEvidence {
   }
 
   private func deleteErrors(of queues: [QueueID]) -> DeleteErrors {
-    DeleteErrors(periods: queues.flatMap { OperatorOutages.deletes(of: $0, in: events) }, log: log)
+    let periods = queues.flatMap {
+      OperatorOutages.deletes(of: $0, in: events) + OperatorOutages.rollbacks(of: $0, in: events)
+    }
+    return DeleteErrors(periods: periods, log: log)
   }
 
   var hasCrashDuringDelete: Bool {

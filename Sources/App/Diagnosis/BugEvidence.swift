@@ -271,6 +271,7 @@ final class BugEvidence {
     case .staleSettlements: return hasStaleSettlements(queue)
     case .unansweredDuringDelete: return skipsOnlyDuringDeletes(queue)
     case .stalledSinceDelete: return stallsOnlySinceDeletes(queue)
+    case .blockedSinceDelete: return isBlockedSinceDelete(queue)
     case .missedStatus: return hasMissedStatus(queue)
     case .skippedBacklog: return hasSkippedBacklog(queue)
     case .overlappingPolicies: return hasOverlappingPolicies(queue)

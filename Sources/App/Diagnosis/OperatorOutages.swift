@@ -16,17 +16,21 @@ enum OperatorOutages {
   static func deletes(of queue: QueueID, in events: [TimedEvent]) -> [ClosedRange<Instant>] {
     var periods: [ClosedRange<Instant>] = []
     var start: Instant?
-    for timed in events {
-      guard case .broker(let seen) = timed.event, seen.queue == queue,
-        case .churn(let operation)? = seen.evidence, operation.byOperator?.action == .delete
-      else { continue }
-      if operation.stage == .invoke {
-        start = timed.at
+    for step in steps(.delete, of: queue, in: events) {
+      if step.stage == .invoke {
+        start = step.at
       } else if let start {
-        periods.append(start...max(timed.at, start + termination) + aftermath)
+        periods.append(start...max(step.at, start + termination) + aftermath)
       }
     }
     return periods
+  }
+
+  /// The end of each declaration that got no answer. One that finds no majority deletes its queue.
+  static func rollbacks(of queue: QueueID, in events: [TimedEvent]) -> [ClosedRange<Instant>] {
+    steps(.declare, of: queue, in: events).filter { $0.stage == .info }.map {
+      $0.at.earlier(by: aftermath)...$0.at + aftermath
+    }
   }
 
   /// From a node's start of a missing member until the queue's next election, if it had none since
@@ -35,12 +39,9 @@ enum OperatorOutages {
     of queue: QueueID, in events: [TimedEvent], log: [(at: Instant, line: String)]
   ) -> [ClosedRange<Instant>] {
     var invokedAt = Instant.never
-    return events.compactMap { timed in
-      guard case .broker(let seen) = timed.event, seen.queue == queue,
-        case .churn(let operation)? = seen.evidence, operation.byOperator?.action == .declare
-      else { return nil }
-      if operation.stage == .invoke { invokedAt = timed.at }
-      guard operation.stage == .info else { return nil }
+    return steps(.declare, of: queue, in: events).compactMap { step in
+      if step.stage == .invoke { invokedAt = step.at }
+      guard step.stage == .info else { return nil }
       let later = log.drop { $0.at < invokedAt }
       let election = later.first { $0.line.contains("-> leader in term") }?.at ?? .never
       guard let start = later.first(where: { $0.line.contains("was not found on this node") }),
@@ -56,13 +57,7 @@ enum OperatorOutages {
     of queue: QueueID, members: Int, in events: [TimedEvent], kills: FaultEffects,
     log: [BugEvidence.LogLine]
   ) -> [Range<Instant>] {
-    let declared = events.compactMap { timed -> Instant? in
-      guard case .broker(let seen) = timed.event, seen.queue == queue,
-        case .churn(let operation)? = seen.evidence, operation.byOperator?.action == .declare,
-        operation.stage == .ok
-      else { return nil }
-      return timed.at
-    }
+    let declared = steps(.declare, of: queue, in: events).filter { $0.stage == .ok }.map(\.at)
     let restarts = log.filter { $0.line.contains("was not found on this node") }
     return zip(declared, declared.dropFirst() + [.never]).map { $0..<$1 }.filter { life in
       let nodes = Set(restarts.filter { life.contains($0.at) }.map(\.node))
@@ -104,5 +99,16 @@ enum OperatorOutages {
     }
     return failures.allSatisfy { isDown(at: $0, isRevived: false) }
       && failures.contains { isDown(at: $0, isRevived: true) }
+  }
+
+  private static func steps(_ action: OperatorAction, of queue: QueueID, in events: [TimedEvent])
+    -> [(stage: ChurnOperation.Stage, at: Instant)]
+  {
+    events.compactMap { timed in
+      guard case .broker(let seen) = timed.event, seen.queue == queue,
+        case .churn(let operation)? = seen.evidence, operation.byOperator?.action == action
+      else { return nil }
+      return (operation.stage, timed.at)
+    }
   }
 }

@@ -62,7 +62,7 @@ struct SkippedBacklogs {
       (queue.finding(guarantee)?.witnesses ?? []).allSatisfy { witness in
         let isBroken = broken.map { $0 <= witness.to } == true
         switch guarantee {
-        case .channelOrder, .linearizableFIFO:
+        case .channelOrder, .priorityOrder, .linearizableFIFO:
           return isBroken || witness.message.map(messages.contains) == true
         case .flaggedRedelivery, .noInternalErrors: return first <= witness.to
         case .queueLimits: return isBroken && witness.message.map(nacked.contains) == true

@@ -254,9 +254,13 @@ import Testing
     #expect(match.bugs.map(\.scenario) == [bug].compactMap(\.self))
   }
 
-  @Test(arguments: [false, true])
-  func aMirrorThatCannotStartMatchesOnlyAfterItsQueueRestarted(hasRestarted: Bool) {
-    let crash = finding(at: "rabbit_mirror_queue_slave:init_it_in_mnesia/4", in: .mirrored)
+  @Test(
+    arguments: [
+      "rabbit_mirror_queue_slave:init_it_in_mnesia/4", "rabbit_prequeue:init/2",
+      "{duplicate_live_master,r1@n1}",
+    ], [false, true])
+  func aMirrorThatCannotStartMatchesOnlyAfterItsQueueRestarted(site: String, hasRestarted: Bool) {
+    let crash = finding(at: site, in: .mirrored)
     let match = KnownMatch(crash, version: "3.13.7") { _ in
       true
     } explains: {

@@ -18,7 +18,8 @@ extension KnownBug {
         links: [], versions: "seen on \(isLoss ? "" : "3.13.7, ")4.2.5 and 4.3.6",
         since: isLoss ? [4] : [], isCauseConfirmed: false,
         cause: "A new consumer with the same tag numbers its deliveries from 0 again.",
-        symptoms: symptoms, conditions: [.resubscriptions], signs: [.resubscribedDuringFailure])
+        symptoms: isLoss ? symptoms : symptoms + [.finalRemoval], conditions: [.resubscriptions],
+        signs: [.resubscribedDuringFailure])
       let released = KnownBug(
         scenario: "resent-settlement",
         title: "Settling a delivery from before a partition and a cancel can \(effect) a message",
@@ -149,7 +150,9 @@ extension KnownBug {
       links: ["\(server)/commit/8cb313d5a1"], versions: "seen on 3.13.7; fixed in 4.0.0",
       fixedIn: [4, 0], isCauseConfirmed: false,
       cause: "A classic queue activates the next consumer, but does not deliver to it.",
-      symptoms: [.channelOrder, .linearizableFIFO, .flaggedRedelivery, .queueLimits],
+      symptoms: [
+        .channelOrder, .priorityOrder, .linearizableFIFO, .flaggedRedelivery, .queueLimits,
+      ],
       conditions: [.singleActiveConsumer], signs: [.skippedBacklog])
   }
 
@@ -187,6 +190,20 @@ extension KnownBug {
       cause: "Inferred from logs: it has no clause for some results of an ordinary follower.",
       symptoms: [.cleanLogs], crashSite: "ra_server_proc:terminating_follower",
       conditions: [.crashReason("no case clause matching " + result)])
+  }
+
+  static let restartsBesideMirror = [
+    ("rabbit_mirror_queue_slave:init_it_in_mnesia", "case_clause"),
+    ("duplicate_live_master", "{duplicate_live_master,"),
+    ("rabbit_prequeue:init", "{badmatch,true}"),
+  ].map { site, reason in
+    KnownBug(
+      scenario: "restart-beside-mirror", queueType: .mirrored,
+      title: "A mirrored queue that restarts after a crash can crash again when it adds a mirror",
+      links: [], versions: "seen on 3.13.7", fixedIn: [4, 0], isCauseConfirmed: false,
+      cause: "Inferred from logs: it restarts as the leader while one of its mirrors still runs.",
+      symptoms: [.cleanLogs], crashSite: site, conditions: [.crashReason(reason)],
+      signs: [.logged("Restarting crashed queue")])
   }
 
   static func commitAfterReject(_ symptoms: [Guarantee], sign: Sign) -> KnownBug {

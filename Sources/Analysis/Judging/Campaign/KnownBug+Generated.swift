@@ -6,7 +6,7 @@ extension KnownBug {
   /// Found by generated workloads. They have no scenario; most have a script in docs/reports.
   package static let foundByBehaviours =
     entries + cancelsDuringDelete + requestsWhileDown + wrongSettlements + crashesAfterCancel
-    + concurrentPolicies + terminatingFollowers
+    + concurrentPolicies + terminatingFollowers + restartsBesideMirror
 
   private static let entries = [
     commitAfterReject([.atLeastOnce], sign: .rejectedCommits),
@@ -187,13 +187,6 @@ extension KnownBug {
     restartDropsHead(.mirrored, [.atLeastOnce]),
     cancelLeavesBacklog(.plain), cancelLeavesBacklog(.mirrored),
     KnownBug(
-      scenario: "restart-beside-mirror", queueType: .mirrored,
-      title: "A mirrored queue that restarts after a crash can crash again when it adds a mirror",
-      links: [], versions: "seen on 3.13.7", fixedIn: [4, 0], isCauseConfirmed: false,
-      cause: "Inferred from logs: its record lists two processes on the mirror's node.",
-      symptoms: [.cleanLogs], crashSite: "rabbit_mirror_queue_slave:init_it_in_mnesia",
-      conditions: [.crashReason("case_clause")], signs: [.logged("Restarting crashed queue")]),
-    KnownBug(
       scenario: "new-priority-mirror", queueType: .mirrored,
       title: "A new mirror of a priority queue crashes if messages are delivered while it joins",
       links: [], versions: "seen on 3.13.7", fixedIn: [4, 0], isCauseConfirmed: false,
@@ -233,6 +226,12 @@ extension KnownBug {
       links: [], versions: "seen on 4.2.5 and 4.3.6", isCauseConfirmed: false,
       cause: "The leader still takes clients after its notice of the end, until all members stop.",
       symptoms: [.progress], conditions: [.redeclares], signs: [.stalledSinceDelete]),
+    KnownBug(
+      scenario: "use-during-delete",
+      title: "A channel that publishes while its full quorum queue is deleted gets only nacks",
+      links: [], versions: "seen on 3.13.7 and 4.3.6", isCauseConfirmed: false,
+      cause: "The leader still takes clients after its notice of the end, until all members stop.",
+      symptoms: [.queueLimits], conditions: [.redeclares], signs: [.blockedSinceDelete]),
     KnownBug(
       scenario: "delivery-after-close",
       title: "A delivery follows the close of a channel whose consumer timed out",

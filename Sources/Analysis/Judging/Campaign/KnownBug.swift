@@ -138,6 +138,8 @@ package struct KnownBug: Hashable, Sendable {
     case unansweredDuringDelete
     /// Each stalled client began to publish in vain, or last subscribed, during a delete.
     case stalledSinceDelete
+    /// Each wrong nack went to a channel that has had no confirm since a nack during a delete.
+    case blockedSinceDelete
     /// The queue failed only from the maintenance of its leader's node until that node's next boot.
     case downSinceMaintenance
     /// It failed only between a start without any member's files and its next election.

@@ -39,7 +39,7 @@ import Testing
 
   @Test(arguments: [
     ("3.13.7", Guarantee.noResurrection, true), ("3.13.7", .atLeastOnce, false),
-    ("4.3.6", .atLeastOnce, true),
+    ("4.3.6", .atLeastOnce, true), ("3.13.7", .finalRemoval, true),
   ])
   func aResentSettlementExplainsNoLossBeforeVersion4(
     version: String, guarantee: Guarantee, isKnown: Bool
@@ -199,7 +199,8 @@ import Testing
     arguments: [
       (.channelOrder, 40, 22, true), (.queueLimits, 40, 22, true), (.channelOrder, 10, 22, false),
       (.channelOrder, 40, 35, false), (.channelOrder, 40, nil, false),
-      (.atLeastOnce, 40, 22, false),
+      (.atLeastOnce, 40, 22, false), (.priorityOrder, 40, 22, true),
+      (.priorityOrder, 10, 22, false),
       (.noResurrection, 40, 22, false),
     ] as [(Guarantee, Int, Int?, Bool)])
   func aCrashAfterACancelExplainsNoLoss(

@@ -9,7 +9,24 @@ import Testing
 
 /// An operator's delete, and the failures that it explains.
 @Suite struct DeleteTests {
-  /// A declaration lasts from 10 s to 20 s, and a node starts a missing member at 30 s.
+  private func time(_ second: Int) -> Instant { .zero + .seconds(second) }
+
+  /// From 10 s to 20 s.
+  private func declaration(endingWith outcome: ChurnOperation.Stage) -> [TimedEvent] {
+    [(10, ChurnOperation.Stage.invoke), (20, outcome)].map { second, stage in
+      let event = BrokerEvent(.declare, number: 0, stage: stage, on: NodeID(1), of: QueueID(0))
+      return TimedEvent(at: time(second), .broker(event))
+    }
+  }
+
+  @Test(arguments: [ChurnOperation.Stage.ok, .fail, .info])
+  func onlyTheEndOfADeclarationWithoutAnAnswerIsARollback(outcome: ChurnOperation.Stage) {
+    let events = declaration(endingWith: outcome)
+    let periods = OperatorOutages.rollbacks(of: QueueID(0), in: events)
+    #expect(periods == (outcome == .info ? [time(18)...time(22)] : []))
+  }
+
+  /// A node starts a missing member at 30 s.
   @Test(
     arguments: [
       (.info, [5, 50], true), (.ok, [5, 50], false), (.fail, [5, 50], false),
@@ -18,11 +35,7 @@ import Testing
   func onlyADeclarationThatElectedNobodyLeavesItsQueueDown(
     outcome: ChurnOperation.Stage, elections: [Int], isDown: Bool
   ) {
-    func time(_ second: Int) -> Instant { .zero + .seconds(second) }
-    let events = [(10, ChurnOperation.Stage.invoke), (20, outcome)].map { second, stage in
-      let event = BrokerEvent(.declare, number: 0, stage: stage, on: NodeID(1), of: QueueID(0))
-      return TimedEvent(at: time(second), .broker(event))
-    }
+    let events = declaration(endingWith: outcome)
     let lines =
       elections.map { (at: time($0), line: "candidate -> leader in term: 1") }
       + [(at: time(30), line: "configured member was not found on this node")]
@@ -74,8 +87,6 @@ import Testing
   private static let getFailed = "541 INTERNAL_ERROR: Cannot get a message from queue 'q'"
   private static let crash = "{case_clause,{error,{shutdown,delete}}} '%2F_q'"
 
-  private func time(_ seconds: Int) -> Instant { .zero + .seconds(seconds) }
-
   private func witness(_ text: String, at second: Int) -> Witness {
     Witness(message: nil, operations: [], from: time(second), to: time(second), text: "\(text)")
   }
@@ -104,6 +115,36 @@ import Testing
   func onlyAPublishDuringADeleteMayGoUnanswered(second: Int, text: String, isExplained: Bool) {
     let deletes = DeleteErrors(periods: [time(10)...time(17)], log: [])
     #expect(deletes.explain(skipped: witness(text, at: second)) == isExplained)
+  }
+
+  /// The queue is deleted from 10 s to 17 s, and the publisher gets a last nack at 30 s.
+  @Test(
+    arguments: [
+      (12, nil, nil, true), (12, 15, nil, true), (5, nil, nil, false), (20, nil, nil, false),
+      (12, 20, nil, false), (12, nil, 20, false),
+    ] as [(Int, Int?, Int?, Bool)])
+  func onlyAChannelWithNacksSinceADeleteIsBlocked(
+    nack: Int, confirm: Int?, reconnection: Int?, isBlocked: Bool
+  ) {
+    let client = ClientID(0)
+    let answers: [(Int?, Outcome)] = [
+      (nack, .info(.nacked)), (confirm, .ok(.confirmed)), (30, .info(.nacked)),
+    ]
+    var events = answers.flatMap { second, outcome -> [TimedEvent] in
+      guard let second else { return [] }
+      let call = Invocation(
+        operation: OperationID(UInt32(second)), client: client, queue: QueueID(0),
+        action: .publish(MessageID(client: client, sequence: UInt32(second))))
+      return [Event.invoked(call), .completed(call.operation, outcome)].map {
+        TimedEvent(at: time(second), $0)
+      }
+    }
+    if let reconnection {
+      let opening = SessionOpening(session: SessionID(1), client: client, node: NodeID(1))
+      events.append(TimedEvent(at: time(reconnection), .sessionOpened(opening)))
+    }
+    let blocked = BlockedPublishers(of: QueueID(0), in: events, since: [time(10)...time(17)])
+    #expect(blocked.messages.contains(MessageID(client: client, sequence: 30)) == isBlocked)
   }
 
   /// The stall is that of client 0. Client 1 always subscribes during the delete.
