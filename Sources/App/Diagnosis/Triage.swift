@@ -113,7 +113,7 @@ package struct Triage {
       return bug.conditions.allSatisfy { holds($0, for: queues, crash: finding.crash, by: onset) }
         && bug.signs.allSatisfy { evidence.shows($0, in: queues, concerns: concerns) }
         && (!concerns(.progress) || allStalls(of: queues).allSatisfy(bug.mayCause))
-        && (bug.canBreakQueue || bug.signs.contains(.mixedSettlements)
+        && (bug.canHideMessages || bug.signs.contains(.mixedSettlements)
           || !evidence.hidesLoss(in: queues))
         && (!evidence.hasTracedLoss(in: queues)
           || countsTracedLoss && !(concerns(.atLeastOnce) && bug.signs.isEmpty))

@@ -306,11 +306,14 @@ package struct KnownBug: Hashable, Sendable {
   }
 
   /// Whether it can stop a replica or the cluster, or make replicas diverge, and so stall anyone.
-  package var canBreakQueue: Bool {
+  package var canBreakQueue: Bool { canHideMessages || signs.contains(.state(.missingReplica)) }
+
+  /// Whether its queue can count fewer messages than it has. The lack of one replica is no cause.
+  package var canHideMessages: Bool {
     if isOnlyInTraces { return false }
     return crashSite != nil || conditions.contains(.fault(.powerLoss)) && queueType == .stream
       || symptoms.contains { [.stateMachineSafety, .replicasAgree, .clusterRecovers].contains($0) }
-      || signs.contains(.state(.missingReplica)) || signs.contains(.downSinceMaintenance)
+      || signs.contains(.downSinceMaintenance)
   }
 
   /// Whether its sign leaves some violations of a guarantee to other bugs.

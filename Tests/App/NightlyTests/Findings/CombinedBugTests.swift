@@ -240,6 +240,11 @@ import Testing
       match([.eventualDrain, .atLeastOnce], signs: [stall, .settledAfterRelease]).isComplete)
   }
 
+  @Test func aMissingReplicaStallsItsQueueButHidesNoMessages() {
+    let bugs = KnownBug.labelled.filter { $0.signs.contains(.state(.missingReplica)) }
+    #expect(!bugs.isEmpty && bugs.allSatisfy { $0.canStall && !$0.canHideMessages })
+  }
+
   @Test func wrongNacksExplainNoFailedDrain() {
     #expect(match([.queueLimits, .progress], signs: [.missedStatus]).isComplete)
     #expect(!match([.queueLimits, .eventualDrain], signs: [.missedStatus]).isComplete)
