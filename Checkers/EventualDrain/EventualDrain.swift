@@ -10,6 +10,9 @@ package struct EventualDrain: RecordChecker {
   package static let name = "eventual-drain"
   package static let guarantees: [Guarantee] = [.eventualDrain]
 
+  /// How long a replica may stay offline or behind after the cluster has settled.
+  private static let recoveryTime = Duration.seconds(5)
+
   private let record: HistoryRecord
   private let shared: Analyses
   /// The beginning of the drain phase.
@@ -47,10 +50,10 @@ package struct EventualDrain: RecordChecker {
     case let last? where last.event.isLeftOpen == true:
       if let outage = outage(of: place, until: last) {
         violations.add(outage)
-      } else if hasStuckReplica(place, at: last) || lacksReplica(place, at: last),
-        lateness(from: begin, to: last.at) == nil
+      } else if let defect = brokenReplica(of: place, at: last),
+        isUndisturbed(place, from: begin, to: last.at)
       {
-        violations.add(witness(description, at: last.at, last.event.displayDetail))
+        violations.add(witness(description, at: last.at, defect))
       } else {
         doubt = last.event.displayDetail
       }
@@ -98,23 +101,36 @@ package struct EventualDrain: RecordChecker {
     return witness
   }
 
-  /// Whether a node of a healthy cluster cannot count the queue, and its replica has fallen behind.
-  private func hasStuckReplica(_ place: Int, at last: QueueRecord.DrainAttempt) -> Bool {
-    guard let counts = last.event.emptiness, counts.isWell == true,
-      let stuck = traces?.stuckNodes(of: record.header.queues[place].name)
-    else { return false }
-    return counts.queues.contains { $0.ready == nil && stuck.contains($0.seenBy) }
+  /// Which replica of a quorum queue keeps a healthy cluster from counting it, in words.
+  private func brokenReplica(of place: Int, at last: QueueRecord.DrainAttempt) -> String? {
+    let description = record.header.queues[place]
+    guard record.criteria.rules.stuckReplicasFailDrain, description.kind == .quorum,
+      let counts = last.event.emptiness, counts.isWell == true
+    else { return nil }
+    let nodes = record.header.nodes
+    let missing = nodes.first { node in
+      let offline = counts.replicas.filter { $0.replica == node && !$0.isOnline }
+      return Set(offline.map(\.seenBy)) == Set(nodes)
+    }
+    if let missing { return "all nodes see its replica on \(missing) offline" }
+    let stuck = traces?.stuckNodes(of: description.name) ?? []
+    return counts.queues.first { $0.ready == nil && stuck.contains($0.seenBy) }.map {
+      "\($0.seenBy) cannot count it, and its replica there has stopped following the log"
+    }
   }
 
-  /// Whether all nodes of a healthy cluster agree that a member of a quorum queue has no process.
-  /// A replica whose files were damaged may need an operator to start it.
-  private func lacksReplica(_ place: Int, at last: QueueRecord.DrainAttempt) -> Bool {
-    guard record.criteria.rules.stuckReplicasFailDrain, record.header.queues[place].kind == .quorum,
-      let counts = last.event.emptiness, counts.isWell == true,
-      !shared.effects.only([.diskDamaged, .dataDestroyed]).occur(from: .always, to: last.at)
-    else { return false }
-    let offline = Dictionary(grouping: counts.replicas.filter { !$0.isOnline }, by: \.replica)
-    return offline.values.contains { Set($0.map(\.seenBy)) == Set(record.header.nodes) }
+  /// Whether a queue's replicas had time to recover, and need no operator. They may need one after
+  /// damage to a disk, and after a change of members or a delete that did not complete.
+  private func isUndisturbed(_ place: Int, from begin: Instant, to end: Instant) -> Bool {
+    let faults = shared.effects.withoutElections
+    let lastChange = record.queues[place].operations.last {
+      [.delete, .declare].contains($0.action)
+    }
+    let calmSince = end.earlier(by: Self.recoveryTime)
+    return begin <= calmSince && !faults.only(.disturbances).occur(from: calmSince, to: end)
+      && faults.only([.diskDamaged, .dataDestroyed]).incidents.isEmpty
+      && faults.only([.leaderMoved]).incidents.allSatisfy { $0.verified != nil || $0.isOfStorm }
+      && lastChange.map { $0.stage == .ok } != false && lateness(from: begin, to: end) == nil
   }
 
   /// Why Stoat itself may have missed the deadline; nil if it kept up.

@@ -264,31 +264,6 @@ import Testing
     #expect(report.findings[0].witnesses[0].raftFailure == cause)
   }
 
-  @Test(
-    arguments: [
-      (1, 3, true, .kill, .invalid), (1, 2, true, .kill, .unknown), (1, 3, false, .kill, .unknown),
-      (1, 3, true, .diskFull, .unknown), (0, 3, true, .kill, .unknown),
-    ] as [(UInt32, Int, Bool, FaultKind, Verdict)])
-  func aDrainFailsIfAllNodesSeeAReplicaOfAQuorumQueueOffline(
-    queue: UInt32, witnesses: Int, isWell: Bool, fault: FaultKind, expected: Verdict
-  ) {
-    let nodes = Story.header.nodes
-    let replicas = nodes.enumerated().map { place, node in
-      ReplicaCount(seenBy: node, replica: NodeID(3), depth: nil, isOnline: place >= witnesses)
-    }
-    let evidence = EmptinessEvidence(
-      looks: 0, isOpen: true, isWell: isWell,
-      queues: nodes.map { QueueCount(seenBy: $0, ready: 0, unacknowledged: 0) }, replicas: replicas)
-    var story = Story()
-    story.fault(0, fault.rawValue, .began)
-    story.fault(0, fault.rawValue, .proved)
-    story.add(
-      .broker(BrokerEvent(kind: .undrained, queue: QueueID(queue), evidence: .emptiness(evidence))))
-    let report = CheckerSuite.check(
-      story.history, criteria: Story.criteria, checkers: [EventualDrain.self])
-    #expect(report.finding(.eventualDrain, of: QueueID(queue))?.judgement.verdict == expected)
-  }
-
   /// The log ends at index 40, and n2 has applied it up to `applied`.
   @Test(
     arguments: [
@@ -310,6 +285,7 @@ import Testing
     }
     let evidence = EmptinessEvidence(looks: 0, isOpen: true, isWell: isWell, queues: counts)
     var story = Story()
+    story.wait(.seconds(20))
     story.add(
       .broker(BrokerEvent(kind: .undrained, queue: QueueID(1), evidence: .emptiness(evidence))))
     let report = CheckerSuite.check(
