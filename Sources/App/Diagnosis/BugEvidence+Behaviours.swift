@@ -217,19 +217,22 @@ extension BugEvidence {
       .explain(queue, plan: plan)
   }
 
-  private func deleteErrors(of queues: [QueueID]) -> DeleteErrors {
+  /// A rollback is known to cause only internal errors and crashes of channels.
+  private func deleteErrors(of queues: [QueueID], withRollbacks: Bool = false) -> DeleteErrors {
     let periods = queues.flatMap {
-      OperatorOutages.deletes(of: $0, in: events) + OperatorOutages.rollbacks(of: $0, in: events)
+      OperatorOutages.deletes(of: $0, in: events)
+        + (withRollbacks ? OperatorOutages.rollbacks(of: $0, in: events) : [])
     }
     return DeleteErrors(periods: periods, log: log)
   }
 
   var hasCrashDuringDelete: Bool {
-    deleteErrors(of: plan.queues.filter { $0.kind == .quorum }.map(\.id)).hasCrash
+    deleteErrors(of: plan.queues.filter { $0.kind == .quorum }.map(\.id), withRollbacks: true)
+      .hasCrash
   }
 
   func failsOnlyDuringDeletes(_ queue: QueueResult) -> Bool {
-    let deletes = deleteErrors(of: [queue.description.id])
+    let deletes = deleteErrors(of: [queue.description.id], withRollbacks: true)
     return !deletes.periods.isEmpty
       && queue.deciding.filter(queue.violates).allSatisfy {
         [.noInternalErrors, .cleanLogs].contains($0)
