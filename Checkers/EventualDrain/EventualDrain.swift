@@ -120,17 +120,27 @@ package struct EventualDrain: RecordChecker {
   }
 
   /// Whether a queue's replicas had time to recover, and need no operator. They may need one after
-  /// damage to a disk, and after a change of members or a delete that did not complete.
+  /// damage to a disk, and after a step, a change of members or a delete that did not complete.
   private func isUndisturbed(_ place: Int, from begin: Instant, to end: Instant) -> Bool {
     let faults = shared.effects.withoutElections
-    let lastChange = record.queues[place].operations.last {
-      [.delete, .declare].contains($0.action)
+    let hasFailedStep = record.timeline.contains {
+      if case .fault(let step) = $0.event.event { step.stage == .failed } else { false }
     }
     let calmSince = end.earlier(by: Self.recoveryTime)
     return begin <= calmSince && !faults.only(.disturbances).occur(from: calmSince, to: end)
       && faults.only([.diskDamaged, .dataDestroyed]).incidents.isEmpty
       && faults.only([.leaderMoved]).incidents.allSatisfy { $0.verified != nil || $0.isOfStorm }
-      && lastChange.map { $0.stage == .ok } != false && lateness(from: begin, to: end) == nil
+      && !hasFailedStep && isDeclaredCleanly(place) && lateness(from: begin, to: end) == nil
+  }
+
+  /// Whether the queue's last declaration succeeded, and the deletes before it were answered.
+  private func isDeclaredCleanly(_ place: Int) -> Bool {
+    let changes = record.queues[place].operations.filter {
+      [.delete, .declare].contains($0.action)
+    }
+    guard let last = changes.last else { return true }
+    let lastRound = changes.dropLast().reversed().prefix { $0.action == .delete || $0.stage != .ok }
+    return last.stage == .ok && !lastRound.contains { $0.action == .delete && $0.stage == .info }
   }
 
   /// Why Stoat itself may have missed the deadline; nil if it kept up.

@@ -42,6 +42,7 @@ import Testing
       (.crashMember, .proved, 600, .invalid), (.crashMember, .proved, 1, .unknown),
       (.removeMember, .proved, 600, .invalid), (.removeMember, .failed, 600, .unknown),
       (.diskFull, .proved, 600, .unknown), (.slowLinks, .proved, 600, .unknown),
+      (.revive, .proved, 600, .invalid), (.revive, .failed, 600, .unknown),
     ] as [(FaultKind, FaultStage, Int, Verdict)])
   func aFaultThatCanHaveLeftTheReplicaOfflineMakesItUnknown(
     fault: FaultKind, stage: FaultStage, secondsAgo: Int, expected: Verdict
@@ -53,12 +54,23 @@ import Testing
     #expect(verdict(after: story, seconds: secondsAgo) == expected)
   }
 
-  @Test(arguments: [(ChurnOperation.Stage.ok, Verdict.invalid), (.info, .unknown)])
-  func itsLastDeclarationMustHaveSucceeded(outcome: ChurnOperation.Stage, expected: Verdict) {
+  /// The outcomes are those of deletes and declarations in turn.
+  @Test(
+    arguments: [
+      ([.ok, .ok], .invalid), ([.ok, .info], .unknown), ([.info, .ok], .unknown),
+      ([.info, .ok, .ok, .ok], .invalid), ([.info, .fail, .ok, .ok], .unknown),
+    ] as [([ChurnOperation.Stage], Verdict)])
+  func itsLastDeleteAndDeclarationMustHaveBeenAnswered(
+    outcomes: [ChurnOperation.Stage], expected: Verdict
+  ) {
     var story = Story()
-    for stage in [.invoke, outcome] {
-      story.add(
-        .broker(BrokerEvent(.declare, number: 0, stage: stage, on: NodeID(1), of: Self.quorum)))
+    for (number, outcome) in outcomes.enumerated() {
+      let action: OperatorAction = number.isMultiple(of: 2) ? .delete : .declare
+      for stage in [.invoke, outcome] {
+        let event = BrokerEvent(
+          action, number: number, stage: stage, on: NodeID(1), of: Self.quorum)
+        story.add(.broker(event))
+      }
     }
     #expect(verdict(after: story) == expected)
   }
