@@ -80,9 +80,9 @@ struct ProgressMonitor: Sendable {
     condition = ClusterCondition(plan, nodes: header.nodes)
     clientPlaces = Array(repeating: nil, count: index.clientBound)
     let planned = Dictionary(plan.queues.map { ($0.id, $0) }) { first, _ in first }
-    for queue in header.queues {
+    for (queue, recorded) in zip(header.queues, record.queues) {
       guard let found = planned[queue.id] else { return nil }
-      queues.append(QueueProgress(found, rules: rules))
+      queues.append(QueueProgress(found, operations: recorded.operations, rules: rules))
       expectsNacks.append(
         rules.expectsNacksPerQueue
           ? rejecting.contains(found.options.fanOut ?? found.id) : !rejecting.isEmpty)

@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Operations
+import Record
 
 /// The traffic of one queue, and the evidence that messages are waiting in it.
 ///
@@ -38,12 +39,16 @@ struct QueueProgress: Sendable {
   /// Confirmed messages that were published after the last delivery.
   private var undelivered = 0
   private var undeliveredSince: Instant?
-  /// If a queue with behaviours can drop them: when the first of them was published, and the latest
-  /// few.
+  /// If a queue with behaviours can drop them, or an operator remove them: when the first of them
+  /// was published, and the latest few.
   private var droppable: (first: Instant, latest: [Instant])?
+  /// The purges and deletes that have not begun yet, and the end of the last one that has.
+  private var removals: ArraySlice<OperatorRecord>
+  private var emptiedAt = Instant.always
 
-  init(_ plan: QueuePlan, rules: Rules) {
+  init(_ plan: QueuePlan, operations: [OperatorRecord], rules: Rules) {
     self.plan = plan
+    removals = operations.filter { [.purge, .delete].contains($0.action) }[...]
     deliversToOneConsumer = plan.deliversToOneConsumer
     takesTurns = rules.findsStalledClients && plan.kind != .stream && !plan.deliversToOneConsumer
     let policy = plan.dropPolicy
@@ -59,15 +64,25 @@ struct QueueProgress: Sendable {
   mutating func confirm(publishedAt: Instant, at now: Instant, calmSince: Instant) {
     confirmed += 1
     guard publishedAt > lastDelivery, publishedAt >= calmSince else { return }
-    guard canDrop else { return countUndelivered(at: now) }
-    guard plan.usage != nil else { return }
+    forgetRemoved(at: now)
+    if !canDrop, publishedAt > emptiedAt { countUndelivered(at: now) }
+    guard let usage = plan.usage, canDrop || usage.isEmptied else { return }
     let (first, latest) = droppable ?? (publishedAt, [])
     droppable = (first, latest.suffix(Self.fewestUndelivered - 1) + [publishedAt])
   }
 
   /// A nack at the length limit shows that the undelivered messages are still ready.
   mutating func reject(at now: Instant) {
+    forgetRemoved(at: now)
     if plan.usage != nil, undelivered > 0 { countUndelivered(at: now) }
+  }
+
+  /// A purge or a delete may take every message that was published before its answer.
+  private mutating func forgetRemoved(at now: Instant) {
+    while let removal = removals.first, removal.invokedAt.instant <= now {
+      removals.removeFirst()
+      (undelivered, undeliveredSince, emptiedAt) = (0, nil, removal.endedAt.instant)
+    }
   }
 
   private mutating func countUndelivered(at now: Instant) {
@@ -95,6 +110,7 @@ struct QueueProgress: Sendable {
   }
 
   mutating func sample(at now: Instant) {
+    forgetRemoved(at: now)
     backlogSince = backlog > 0 ? backlogSince ?? now : nil
   }
 
