@@ -288,10 +288,7 @@ extension BugEvidence {
   /// What the node that led a queue at that time has logged about maintenance and boots since its
   /// election.
   private func maintenanceOfLeader(of queue: QueueResult, at time: Instant) -> [(Instant, String)] {
-    let won = "queue '\(queue.description.name)' in vhost"
-    let election = log.last {
-      $0.at <= time && $0.line.contains(won) && $0.line.contains("-> leader in term")
-    }
+    let election = elections(of: queue.description.name).last { $0.at <= time }
     guard let election else { return [] }
     return log.filter {
       $0.node == election.node && $0.at >= election.at

@@ -220,10 +220,7 @@ final class BugEvidence {
         && eachStalled { node(of: $0).map { trace?.hasReplica(on: $0) } == false }
     case .state(let sign): return states.has(sign, in: queue.description.id)
     case .reelection:
-      let winners = log.filter {
-        $0.line.contains("queue '\(queue.description.name)'")
-          && $0.line.contains("-> leader in term")
-      }.suffix(2).map(\.node)
+      let winners = elections(of: queue.description.name).suffix(2).map(\.node)
       return winners.count == 2 && winners[0] == winners[1]
     case .lateConfirms: return history?.confirmedLate.isSuperset(of: lost) == true
     case .lossesAfterResend: return history?.followResends(lost) == true
@@ -344,6 +341,11 @@ final class BugEvidence {
   func effects(on queue: QueueID) -> FaultEffects {
     guard let stormEffects else { return run.timeline.effects ?? FaultEffects() }
     return FaultEffects(stormEffects.incidents.filter { $0.queue ?? queue == queue })
+  }
+
+  /// The lines in which a node has won an election of a quorum queue.
+  func elections(of name: String) -> [LogLine] {
+    log.filter { $0.line.contains("queue '\(name)'") && $0.line.contains("-> leader in term") }
   }
 
   private var partitionReport: Instant? { firstLine(with: Self.partition) }

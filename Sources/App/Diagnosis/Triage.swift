@@ -238,6 +238,18 @@ package struct Triage {
     return Set(queues.compactMap { $0.finding(.progress)?.witnesses.first?.symptom })
   }
 
+  private func hasChangedLeader(_ queue: QueuePlan, by onset: Instant) -> Bool {
+    if run.timeline.effects?.only([.leaderMoved]).occur(from: .always, to: onset) == false {
+      return false
+    }
+    let events = run.timeline.brokerEvents
+    let polled = events.map(\.event).filter { $0.kind == .leader && $0.queue == queue.id }
+    // Polls miss a leader that is killed within seconds. Stopping the cluster elects further ones.
+    let end = min(onset, events.last?.at ?? .always)
+    let elected = evidence.elections(of: queue.name).filter { $0.at <= end }
+    return Set(polled.compactMap(\.node) + elected.map(\.node)).count > 1
+  }
+
   func holds(
     _ condition: KnownBug.Condition, for names: [String], crash: CrashReport?, by onset: Instant
   ) -> Bool {
@@ -267,14 +279,7 @@ package struct Triage {
         && (faults.contains(.slowLinks) || evidence.busyLinks.contains { $0.from <= onset })
     case .partition: return faults.contains { $0.disconnectsPeers }
     case .secondPartition: return faults.count { $0.disconnectsPeers } > 1
-    case .leaderChange:
-      if run.timeline.effects?.only([.leaderMoved]).occur(from: .always, to: onset) == false {
-        return false
-      }
-      let leaders = run.timeline.brokerEvents.map(\.event).filter { $0.kind == .leader }
-      return queues.contains { queue in
-        Set(leaders.filter { $0.queue == queue.id }.compactMap(\.node)).count > 1
-      }
+    case .leaderChange: return queues.contains { hasChangedLeader($0, by: onset) }
     case .queueDeletion:
       return plan.queues.contains {
         $0.requirements.concern(.queueLifecycle) && crash?.entry.contains($0.name) == true

@@ -121,6 +121,22 @@ extension KnownBug {
       symptoms: symptoms, conditions: [.nodeFailureOrBusyLink], signs: [.missedStatus])
   }
 
+  /// Without `stalls`, it leaves a failed drain to another bug.
+  static func waitingUnderSameTag(stalls: [Guarantee]) -> KnownBug {
+    KnownBug(
+      scenario: "waiting-under-same-tag",
+      title: "A single active consumer that reuses its tag gets messages twice, late or never",
+      links: ["\(server)/commit/ed7f6acfab"], versions: "seen on 3.13.7, 4.2.5 and 4.3.6",
+      isCauseConfirmed: false,
+      cause: "A waiting consumer's reply ignores the message ids of its cancelled predecessor.",
+      symptoms: [
+        .flaggedRedelivery, .noResurrection, .exclusiveHold, .channelOrder, .linearizableFIFO,
+        .linearizableBag, .queueLimits, .deadLetterOrder,
+      ] + stalls,
+      conditions: [.singleActiveConsumer, .resubscriptions, .noCrash],
+      signs: [.resubscribedWithDeliveries])
+  }
+
   static func mixedAfterDelete(_ type: QueueKind) -> KnownBug {
     KnownBug(
       scenario: "settle-after-redeclare", queueType: type,

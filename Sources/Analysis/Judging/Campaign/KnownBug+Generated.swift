@@ -29,18 +29,7 @@ extension KnownBug {
       symptoms: [.cleanLogs], crashSite: "rabbit_quorum_queue:consume",
       conditions: [.fault(.drain), .fewMembers, .crashReason("{badmatch,{error,")],
       signs: [.downSinceMaintenance]),
-    KnownBug(
-      scenario: "waiting-under-same-tag",
-      title: "A single active consumer that reuses its tag gets messages twice, late or never",
-      links: ["\(server)/commit/ed7f6acfab"], versions: "seen on 3.13.7, 4.2.5 and 4.3.6",
-      isCauseConfirmed: false,
-      cause: "A waiting consumer's reply ignores the message ids of its cancelled predecessor.",
-      symptoms: [
-        .flaggedRedelivery, .noResurrection, .exclusiveHold, .channelOrder, .linearizableFIFO,
-        .linearizableBag, .eventualDrain, .noOrphans, .queueLimits, .deadLetterOrder,
-      ],
-      conditions: [.singleActiveConsumer, .resubscriptions, .noCrash],
-      signs: [.resubscribedWithDeliveries]),
+    waitingUnderSameTag(stalls: [.eventualDrain, .noOrphans]), waitingUnderSameTag(stalls: []),
     KnownBug(
       scenario: "waiting-under-same-tag",
       title: "A single active consumer stays active after its cancel if it has reused its tag",

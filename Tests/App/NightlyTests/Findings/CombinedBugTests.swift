@@ -81,6 +81,26 @@ import Testing
     #expect(triage.holds(.nodeFailureOrBusyLink, for: [], crash: nil, by: onset) == holds)
   }
 
+  /// n2 wins an election of this queue or another one, during the run or after it.
+  @Test(arguments: [("", "05", true), ("", "59", false), ("-2", "05", false)])
+  func aLeaderThatThePollsMissedCountsIfItsLogShowsIt(
+    suffix: String, second: String, holds: Bool
+  ) throws {
+    let run = try EditedRun(.quorum, "load: 10s\nsteps: []")
+    let (name, scratch) = (run.plan.queues[0].name, try ScratchDirectory())
+    for (node, second, queue) in [("n1", "01", name), ("n2", second, name + suffix)] {
+      try LocalHost().makeDirectory(scratch.file("nodes/\(node)/logs"))
+      try scratch.write(
+        "nodes/\(node)/logs/rabbit.log",
+        "1970-01-01 00:00:\(second).000000+00:00 [notice] queue '\(queue)' in vhost '/': "
+          + "candidate -> leader in term: 2\n")
+    }
+    var result = try run.result().run
+    result.timeline.effects = nil
+    let triage = Triage(result, plan: run.plan, in: scratch.path)
+    #expect(triage.holds(.leaderChange, for: [name], crash: nil, by: .never) == holds)
+  }
+
   @Test(arguments: [false, true]) func aCrashBesideAKnownBugNeedsItsOwn(hasCrash: Bool) {
     let detail = """
       crash-report: 10:00:01.5 crasher: initial call: a:init/1 exception exit: \
@@ -243,6 +263,41 @@ import Testing
   @Test func aMissingReplicaStallsItsQueueButHidesNoMessages() {
     let bugs = KnownBug.labelled.filter { $0.signs.contains(.state(.missingReplica)) }
     #expect(!bugs.isEmpty && bugs.allSatisfy { $0.canStall && !$0.canHideMessages })
+  }
+
+  @Test(
+    arguments: [
+      ("3.13.7", .progress, [.leaderlessSinceDeclare]), ("4.3.6", .progress, [.restartedAsNew]),
+      ("4.3.6", .noInternalErrors, [.errorsDuringDelete]),
+      ("4.3.6", .queueLimits, [.blockedSinceDelete]),
+      ("4.3.6", .progress, [.state(.unservedConsumer), .starvedSinceRequeue]),
+      (
+        "4.3.6", .progress,
+        [.state(.missingReplica), .incompleteStart, .logged("{already_started,")]
+      ),
+    ] as [(String, Guarantee, Set<KnownBug.Sign>)])
+  func aBugThatStallsOrRefusesExplainsNoLossOrRepeat(
+    version: String, symptom: Guarantee, signs: Set<KnownBug.Sign>
+  ) {
+    #expect(match([symptom], signs: signs, on: version).isComplete)
+    for planted in [Guarantee.atLeastOnce, .noResurrection, .channelOrder] {
+      #expect(!match([symptom, planted], signs: signs, on: version).isComplete)
+      #expect(!match([planted, symptom], signs: signs, on: version).isComplete)
+    }
+  }
+
+  @Test(arguments: [false, true]) func aStallBesideAReusedTagNeedsItsOwnBug(hasOwn: Bool) {
+    var finding = TrialFinding(
+      FindingSignature(queueType: .quorum, guarantee: "no-resurrection"), detail: "")
+    finding.others = [Guarantee.eventualDrain.rawValue]
+    let found = KnownMatch(finding, version: "4.3.6", isCombined: true) { _ in
+      true
+    } explains: { bug in
+      // The undrained messages have met no resubscription.
+      bug.signs == [.resubscribedWithDeliveries] && !bug.symptoms.contains(.eventualDrain)
+        || hasOwn && bug.signs == [.state(.quiescingConsumer)]
+    }
+    #expect(found.isComplete == hasOwn)
   }
 
   @Test func wrongNacksExplainNoFailedDrain() {
