@@ -43,7 +43,7 @@ extension RunResult {
     guard let violation = Violation.of(guarantee, in: counted) else { return nil }
     var detail = violation.clause
     if guarantee == .cleanLogs, logsOnlyNotices {
-      detail = "the broker logged only what the faults explain"
+      detail = "the broker logged problems, but the faults explain them"
     } else if !violation.isLoss, let timing = violation.timing(among: faultSpans) {
       detail += " " + timing
     }

@@ -156,8 +156,8 @@ extension ClaimTable {
     case .quorum, .stream:
       let count = KnownBug.losingMessages(of: column.kind, on: column.broker.version).count
       if count == 0 { return nil }
-      return
-        "That does not rule out \(Readable.counted(count, "known bug")) that can lose messages."
+      return "That does not rule out \(Readable.counted(count, "known bug")) that can lose "
+        + "messages; see reports/README.md in Stoat's manual."
     }
   }
 }

@@ -241,8 +241,10 @@ package struct RunReport {
     let table = DataTable(
       "Guarantees without a result (* required)", ["guarantee", "queue", "result", "reason"],
       rows: rows)
+    let hasMarks = open.contains { $0.isRequired || $0.isClaimed }
+    let legend = hasMarks ? "A required guarantee is marked with *, and a claimed one with +." : nil
     return [
-      .page([.table(table)], otherwise: [.list(texts: open.map(\.text))]),
+      .page([.table(table)], otherwise: [.list(texts: open.map(\.text)), .text(legend)]),
       .text(open.isEmpty && run.doubts.isEmpty ? "Every checked guarantee was tested." : nil),
       .section("Why the run is not valid", [.list(texts: run.doubts)]),
       .section("Exemptions", [.list(texts: run.applicationKind == nil ? run.exemptions : [])]),

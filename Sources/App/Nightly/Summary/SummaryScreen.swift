@@ -60,7 +60,8 @@ struct SummaryScreen {
     let crashes = Array(summary.otherCrashes.prefix(store == nil ? 10 : 3))
     let findings = [
       section("Failing", failing, showing: shown), .text(knownBugs(in: failing)), gaps,
-      section("Other findings", others, showing: shown - failing.count),
+      section(
+        failing.isEmpty ? "Findings" : "Other findings", others, showing: shown - failing.count),
       .section(
         "Broker crashes", [.list(texts: crashes)]),
     ]
